@@ -4,7 +4,7 @@
  * `overview/` and `keys/`. `parts/` has shared components, `values/` displays and edits values, and `texts/` has the
  * English and Chinese texts.
  */
-import { render, setTrustedTypesPolicy } from 'solid-js/web';
+import { render, setTrustedTypesPolicy } from '@solidjs/web';
 import { setLanguageOnce } from '../kit/language.js';
 import { followTheme } from '../kit/theme.js';
 import { App } from './shell/App.js';

@@ -1,5 +1,6 @@
 /** A modal sheet: the browser's own dialog, which keeps the focus inside and closes on Escape. */
-import { type JSX, onMount } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { onSettled } from 'solid-js';
 import { kitText } from './texts.js';
 
 export function Dialog(props: {
@@ -9,15 +10,16 @@ export function Dialog(props: {
   readonly children: JSX.Element;
 }): JSX.Element {
   let element!: HTMLDialogElement;
-  onMount(() => element.showModal());
+  onSettled(() => element.showModal());
   return (
+    // biome-ignore lint/a11y/useKeyWithClickEvents: the browser closes it on Escape.
     <dialog
       ref={element}
       class="dialog"
       aria-label={props.title}
       data-testid={props.testId}
-      on:close={() => props.onClose()}
-      on:click={(event) => {
+      onClose={() => props.onClose()}
+      onClick={(event) => {
         // A click on the backdrop reaches the dialog element itself.
         if (event.target === element) element.close();
       }}

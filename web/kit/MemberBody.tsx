@@ -1,5 +1,6 @@
 /** The shape of a member: a ring for a follower, a double ring for the leader, a square for a learner, and a cross if it is down. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import { MEMBER_RADIUS } from './member-shape.js';
 
 const SIDE = 2 * MEMBER_RADIUS - 8;

@@ -1,5 +1,6 @@
 /** The parts that every top bar has: Quoin's mark, and the switches for language and colours. */
-import { For, type JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For } from 'solid-js';
 import { type Language, language, setLanguage } from './language.js';
 import { kitText } from './texts.js';
 import { setTheme, type Theme, theme } from './theme.js';
@@ -35,7 +36,7 @@ export function Settings(): JSX.Element {
               type="button"
               class="plain"
               lang={code}
-              aria-pressed={language() === code}
+              aria-pressed={language() === code ? 'true' : 'false'}
               data-testid={`language-${code}`}
               onClick={() => setLanguage(code)}
             >

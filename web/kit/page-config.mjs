@@ -1,8 +1,8 @@
 // Builds a page as a static bundle with relative addresses, so that it works below any path.
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import solid from '@solidjs/vite-plugin';
 import { defineConfig } from 'vite';
-import solid from 'vite-plugin-solid';
 import { licencesOf } from '../../scripts/bundle.mjs';
 
 const here = dirname(fileURLToPath(import.meta.url));

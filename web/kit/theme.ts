@@ -45,6 +45,8 @@ export { reducedMotion };
 /** Keeps the root element's attribute equal to the choice. */
 export function followTheme(): void {
   createRoot(() =>
-    createEffect(() => document.documentElement.setAttribute('data-theme', isDark() ? 'dark' : 'light')),
+    createEffect(isDark, (dark) =>
+      document.documentElement.setAttribute('data-theme', dark ? 'dark' : 'light'),
+    ),
   );
 }

@@ -9,7 +9,7 @@
  *
  * Start with `session/session.ts`.
  */
-import { render } from 'solid-js/web';
+import { render } from '@solidjs/web';
 import {
   decodeFragment,
   encodeScript,

@@ -98,6 +98,15 @@ for (const program of ['quoin', 'etcd'] as const) {
       await page.unrouteAll({ behavior: 'ignoreErrors' });
     });
 
+    test('a prefix that is being typed stays while the cluster changes', async () => {
+      await go('Changes');
+      const [field, slider] = [page.getByRole('textbox'), page.getByRole('slider')];
+      await field.fill('/app/con');
+      const { header } = await write({ limit: '60' });
+      await eventually(async () => assert.equal(await slider.inputValue(), String(header!.revision)));
+      assert.equal(await field.inputValue(), '/app/con');
+    });
+
     test('the prefix that fills the database is found, and on Quoin its user and client', async () => {
       let jobs = 0;
       const fill = () => batch.put(`/app/jobs/${jobs++}`, 'x'.repeat(10_000));

@@ -1,5 +1,6 @@
 /** Answers "may this user do that?" with the rule that decides, and lists the users and roles. */
-import { createMemo, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, For, Show } from 'solid-js';
 import type { Access } from '../../../src/admin/console/protocol.js';
 import { Command, commandLine, Problem, rangeText } from '../parts/small.js';
 import { call } from '../shell/api.js';
@@ -85,7 +86,7 @@ function AccessCheck(props: { readonly access: Access }): JSX.Element {
           class="mono"
           aria-label={t('table.key')}
           placeholder="/app/pay"
-          spellcheck={false}
+          spellcheck="false"
           value={question().key}
           onInput={set('key')}
         />

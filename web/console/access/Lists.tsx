@@ -1,5 +1,6 @@
 /** The users and the roles, with the buttons that change them. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import { openSheet } from '../parts/sheet.js';
 import { rangeText } from '../parts/small.js';
 import { cluster, hasLeader } from '../shell/live.js';

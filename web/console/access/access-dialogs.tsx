@@ -1,5 +1,6 @@
 /** The dialogs that change users and roles. Each makes one change, which is one command of `quoinctl`. */
-import { createSignal, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, For, Show, untrack } from 'solid-js';
 import {
   type Access,
   type AccessChange,
@@ -80,7 +81,7 @@ function Field(props: {
       <input
         type={props.isSecret ? 'password' : 'text'}
         autocomplete={props.isSecret ? 'new-password' : 'off'}
-        spellcheck={false}
+        spellcheck="false"
         onInput={(event) => props.onInput(event.currentTarget.value)}
       />
     </label>
@@ -163,12 +164,12 @@ function Holders(props: { readonly access: Access; readonly role: string }): JSX
 }
 
 export function GrantRole(props: Shared & { readonly user: string }): JSX.Element {
-  const held = props.access.users.find(({ name }) => name === props.user)?.roles ?? [];
+  const access = untrack(() => props.access);
+  const held = access.users.find(({ name }) => name === props.user)?.roles ?? [];
   // The role root comes last, so that it is not granted by default. It need not have been added.
-  const roles = [
-    ...props.access.roles.map(({ name }) => name).filter((name) => name !== 'root'),
-    'root',
-  ].filter((name) => !held.includes(name));
+  const roles = [...access.roles.map(({ name }) => name).filter((name) => name !== 'root'), 'root'].filter(
+    (name) => !held.includes(name),
+  );
   const [role, setRole] = createSignal(roles[0] ?? '');
   return (
     <Change
@@ -276,7 +277,7 @@ export function GrantPermission(props: Shared & { readonly role: string }): JSX.
         {t(kind() === 'key' ? 'table.key' : 'table.prefix')}
         <input
           class="mono"
-          spellcheck={false}
+          spellcheck="false"
           disabled={kind() === 'all'}
           value={key()}
           onInput={(event) => setTyped(event.currentTarget.value)}

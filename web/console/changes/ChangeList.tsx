@@ -1,5 +1,6 @@
 /** The preview of a change to many keys. Each key opens to show its difference. */
-import { createSignal, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, For, Show, untrack } from 'solid-js';
 import type { ChangeRow } from '../../../src/admin/console/protocol.js';
 import { count, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
@@ -15,7 +16,7 @@ export function ChangeList(props: {
     <div class="change-list">
       <For each={props.changes}>
         {(change) => {
-          const [isOpen, setOpen] = createSignal(props.total <= OPEN_CHANGES_MAX);
+          const [isOpen, setOpen] = createSignal(untrack(() => props.total) <= OPEN_CHANGES_MAX);
           return (
             <details open={isOpen()} onToggle={(event) => setOpen(event.currentTarget.open)}>
               <summary>

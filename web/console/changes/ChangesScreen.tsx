@@ -1,5 +1,6 @@
 /** What happened below a prefix, deletions included. */
-import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, createSignal, For, Show } from 'solid-js';
 import { nameOfShown, shownName } from '../../../src/base/stdx/index.js';
 import { cluster } from '../shell/live.js';
 import { go, hrefWith, parameter } from '../shell/route.js';
@@ -10,6 +11,22 @@ import { History } from './History.js';
 const PERIODS = ['5', '15', '60', '1440'] as const;
 
 const minutes = () => PERIODS.find((period) => period === parameter('minutes'));
+
+/** It is a component, because Solid sets `value` again when any attribute of the same template changes, which erases the typing. */
+function PrefixField(props: { readonly prefix: string }): JSX.Element {
+  return (
+    <label class="field">
+      {t('changes.prefix')}
+      <input
+        class="mono"
+        placeholder={t('range.all')}
+        spellcheck="false"
+        value={shownName(props.prefix)}
+        onChange={(event) => go(hrefWith({ prefix: nameOfShown(event.currentTarget.value) || undefined }))}
+      />
+    </label>
+  );
+}
 
 function Period(): JSX.Element {
   return (
@@ -49,18 +66,7 @@ export function ChangesScreen(): JSX.Element {
     <div class="screen narrow">
       <h1>{t('changes.title')}</h1>
       <div class="card changes-tools">
-        <label class="field">
-          {t('changes.prefix')}
-          <input
-            class="mono"
-            placeholder={t('range.all')}
-            spellcheck={false}
-            value={shownName(prefix())}
-            onChange={(event) =>
-              go(hrefWith({ prefix: nameOfShown(event.currentTarget.value) || undefined }))
-            }
-          />
-        </label>
+        <PrefixField prefix={prefix()} />
         <Period />
         <div class="field">
           <span class="scrub-labels">

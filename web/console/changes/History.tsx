@@ -1,5 +1,6 @@
 /** The changes of a key or a prefix, newest first, each with its diff and a way to undo it. */
-import { createMemo, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, For, Show, untrack } from 'solid-js';
 import type { ChangeRow, HistoryPage, RevisionRow, Scope } from '../../../src/admin/console/protocol.js';
 import { openSheet } from '../parts/sheet.js';
 import { Problem, Restricted } from '../parts/small.js';
@@ -117,7 +118,9 @@ function Revision(props: {
   readonly reveal: boolean | undefined;
   readonly compactRevision: number;
 }): JSX.Element {
-  const { row, scope } = props;
+  const { row } = props;
+  // Another scope has other rows.
+  const scope = untrack(() => props.scope);
   const total = row.puts + row.deletes;
   const only = total === 1 ? row.changes[0] : undefined;
   const target =
@@ -126,7 +129,7 @@ function Revision(props: {
       : { key: only.key, isPrefix: false };
   const kind = only?.kind ?? (row.puts === 0 ? 'delete' : row.deletes === 0 ? 'write' : 'change');
   return (
-    <li class="revision" classList={{ brief: props.isBrief }} data-testid="revision">
+    <li class={['revision', { brief: props.isBrief }]} data-testid="revision">
       <p class="revision-when small">
         <strong>{count(row.revision)}</strong>
         <span class="quiet" title={t(row.atMs === 0 ? 'history.no-time' : 'history.time')}>
@@ -217,7 +220,7 @@ function Several(props: { readonly changes: readonly ChangeRow[]; readonly total
       <For each={props.changes}>
         {({ key, kind, before, after }) => (
           <>
-            <p class="line" classList={{ removed: kind === 'delete', added: kind === 'create' }}>
+            <p class={['line', { removed: kind === 'delete', added: kind === 'create' }]}>
               <span class="sign">{{ create: '+', change: '~', delete: '−' }[kind]}</span>
               <KeyLink name={key} />
             </p>

@@ -1,5 +1,6 @@
 /** Brings a key or a prefix back to an earlier revision, after showing every consequence. */
-import { createSignal, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, Show } from 'solid-js';
 import type { Scope, UndoPreview } from '../../../src/admin/console/protocol.js';
 import { Consent, Progress, type Step } from '../keys/long-work.js';
 import { Confirm } from '../parts/sheet.js';
@@ -152,7 +153,7 @@ function ScopeField(props: {
       <input
         class="mono"
         value={props.prefix}
-        spellcheck={false}
+        spellcheck="false"
         onInput={(event) => props.onInput(event.currentTarget.value)}
       />
     </label>

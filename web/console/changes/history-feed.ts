@@ -1,5 +1,5 @@
 /** The changes of a key or a prefix: older pages on request, and new changes as they happen. */
-import { createEffect, createMemo, createSignal, on } from 'solid-js';
+import { createEffect, createMemo, createSignal } from 'solid-js';
 import type { HistoryPage, Scope } from '../../../src/admin/console/protocol.js';
 import { asCallError, type CallError, call } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
@@ -48,7 +48,7 @@ export function historyFeed(options: () => FeedOptions, isPaused: () => boolean)
   const first = load(options, ({ before }, signal) =>
     cluster().usesRanges ? read(before, 0, signal) : search(before, signal),
   );
-  createEffect(on(first.value, setPage));
+  createEffect(first.value, (loaded) => void setPage(loaded));
   onChanges(
     async (signal) => {
       const [shown, asked] = [page(), identity()];

@@ -1,5 +1,6 @@
 /** Downloads the keys below a prefix, all at one revision. */
-import { createSignal, type JSX, onCleanup, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, onCleanup, Show } from 'solid-js';
 import { FILE_FORMATS, type FileFormat, KeyFileWriter } from '../../../src/admin/key-file/index.js';
 import { announce, closeSheet, Sheet } from '../parts/sheet.js';
 import { Choice, Command, commandLine, download, Problem } from '../parts/small.js';

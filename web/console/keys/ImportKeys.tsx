@@ -1,5 +1,6 @@
 /** Compares a file with the cluster, and writes the keys that differ. */
-import { createMemo, createSignal, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, createSignal, Show } from 'solid-js';
 import { BATCH_KEYS_MAX, type ChangeRow, type Comparison } from '../../../src/admin/console/protocol.js';
 import {
   batchesOf,
@@ -17,7 +18,7 @@ import { load } from '../shell/load.js';
 import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { whole } from '../values/Difference.js';
-import { BatchWriter, Consent, Progress, type Step } from './long-work.js';
+import { BatchWriter, Consent, Progress, type Step, Writing } from './long-work.js';
 
 const PREVIEW_CHANGES = 50;
 const SKIPPED_NAMES = 3;
@@ -59,7 +60,7 @@ export function ImportKeys(): JSX.Element {
   const [isBase64, setBase64] = createSignal(false);
   const [detach, setDetach] = createSignal(false);
   // Consent to drop a lease covers only the keys that were shown.
-  const renew = () => [setDetach(false), setAttempt(attempt() + 1)];
+  const renew = () => [setDetach(false), setAttempt((n) => n + 1)];
   const writer = new BatchWriter(renew);
   const loaded = load<unknown, Compared | KeyFileError | Step | undefined>(
     () => [attempt(), isBase64()],
@@ -103,7 +104,7 @@ export function ImportKeys(): JSX.Element {
       run={run}
     >
       <FileField label={<Prose text={t('import.help')} />} disabled={writer.isRunning} onChoose={choose} />
-      <writer.View />
+      <Writing writer={writer} />
       <Problem failure={loaded.failure()} needs={t('right.import')} />
       <Show when={problem()}>{(error) => <BadFile error={error()} onBase64={() => setBase64(true)} />}</Show>
       <Progress at={loaded.failure() ? undefined : part<Step>('step')} />

@@ -1,5 +1,6 @@
 /** What can be done with a key besides editing it. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import type { Entry } from '../../../src/admin/console/protocol.js';
 import { openSheet } from '../parts/sheet.js';
 import { WriteButton } from '../parts/small.js';

@@ -1,5 +1,6 @@
 /** One key: its facts, its value in several views, its history, and the editor. */
-import { createMemo, createResource, createSignal, For, type JSX, Match, Show, Switch } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createEffect, createMemo, createSignal, For, Match, Show, Switch, untrack } from 'solid-js';
 import type { Entry } from '../../../src/admin/console/protocol.js';
 import { asciiLowerCase, encodeLossless, firstLiteralOf } from '../../../src/base/stdx/index.js';
 import { History } from '../changes/History.js';
@@ -37,7 +38,7 @@ const hasSought = (text: string): boolean => asciiLowerCase(text).includes(ascii
 
 export function KeyPane(props: { readonly name: string; readonly separator: string }): JSX.Element {
   const [reveal, setReveal] = createSignal(false);
-  const [editing, setEditing] = createSignal(draftOf(props.name)?.base);
+  const [editing, setEditing] = createSignal(untrack(() => draftOf(props.name)?.base));
   const found = load(
     () => ({ key: props.name, reveal: reveal() }),
     (request, signal) => call('get', request, signal),
@@ -165,11 +166,7 @@ function Value(props: ValueProps): JSX.Element {
   const view = createMemo(
     () => views().find((each) => each === parameter('view')) ?? bestView(text() ?? '', views()[0]!),
   );
-  const [rendered] = createResource(
-    () => text() !== undefined && view() !== 'history' && ([text()!, view() as View] as const),
-    ([value, as]) =>
-      render(value, as).catch((error) => t('value.undecodable', { message: safe(error.message) })),
-  );
+  const rendered = createRendered(text, view);
   const writes = writeRights(() => ({ key: props.name, isPrefix: false }));
   const isEditable = () => text() !== undefined && (kind() === 'text' || kind() === 'json');
   return (
@@ -217,7 +214,7 @@ function Value(props: ValueProps): JSX.Element {
             <p class="notice small">{t(text() === '' ? 'value.empty' : `kind.${kind() as 'binary'}`)}</p>
           </Show>
           <Content
-            text={rendered.latest ?? ''}
+            text={rendered()}
             language={view() === 'text' ? languageOf(props.name, text()!) : (view() as View)}
             isKubernetes={kind().startsWith('kubernetes')}
           />
@@ -225,6 +222,25 @@ function Value(props: ValueProps): JSX.Element {
       </Switch>
     </>
   );
+}
+
+/** The last text stays until the next one is ready. An async memo would hold back the rest of the page meanwhile. */
+function createRendered(text: () => string | undefined, view: () => View | 'history'): () => string {
+  const [rendered, setRendered] = createSignal('');
+  createEffect(
+    () => [text(), view()],
+    ([value, as]) => {
+      if (value === undefined || as === 'history') return;
+      let isCurrent = true;
+      void render(value, as)
+        .catch((error) => t('value.undecodable', { message: safe(error.message) }))
+        .then((result) => isCurrent && setRendered(result));
+      return () => {
+        isCurrent = false;
+      };
+    },
+  );
+  return rendered;
 }
 
 /** A hit of the search opens in a view that shows it. */

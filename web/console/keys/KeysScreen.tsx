@@ -1,5 +1,6 @@
 /** Finds any key, and shows it. */
-import { createMemo, type JSX, Match, onCleanup, Show, Switch } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, Match, onCleanup, Show, Switch } from 'solid-js';
 import { Choice } from '../parts/small.js';
 import { cluster } from '../shell/live.js';
 import { go, hrefWith, parameter } from '../shell/route.js';
@@ -21,35 +22,17 @@ export function KeysScreen(): JSX.Element {
   const pattern = createMemo(() => parameter('find') ?? '');
   const scope = createMemo(() => (parameter('in') === 'values' ? 'values' : 'names'));
   const key = createMemo(() => parameter('key'));
-  let typing: number | undefined;
-  onCleanup(() => clearTimeout(typing));
-  const onInput = (text: string): void => {
-    clearTimeout(typing);
-    const search = () => go(hrefWith({ find: text || undefined }), true);
-    if (cluster().usesRanges) typing = setTimeout(search, ETCD_TYPING_MS);
-    else search();
-  };
   return (
     <div
-      class="keys"
-      classList={{ 'has-key': key() !== undefined || parameter('view') === 'prefix' || tree().total() === 0 }}
+      class={[
+        'keys',
+        { 'has-key': key() !== undefined || parameter('view') === 'prefix' || tree().total() === 0 },
+      ]}
     >
       <h1 class="visually-hidden">{t('screen.keys')}</h1>
       <section class="keys-list" aria-label={t('tree.label')}>
         <div class="keys-tools">
-          <input
-            type="search"
-            class="mono"
-            aria-label={t('search.button')}
-            placeholder={t('search.placeholder')}
-            maxlength={PATTERN_CHARACTERS_MAX}
-            spellcheck={false}
-            value={pattern()}
-            onInput={(event) => onInput(event.currentTarget.value)}
-            onKeyDown={(event) =>
-              event.key === 'ArrowDown' && document.querySelector<HTMLElement>('.rows')?.focus()
-            }
-          />
+          <SearchField pattern={pattern()} />
           <Choice
             label={t('search.scope')}
             options={['names', 'values']}
@@ -63,12 +46,16 @@ export function KeysScreen(): JSX.Element {
             <SearchView pattern={pattern()} inValues={scope() === 'values'} />
           </Match>
           <Match when={tree()} keyed>
-            <TreeView tree={tree()} />
-            {/* A phone shows either the tree or the pane. */}
-            <a class="to-prefix" href={hrefWith({ view: 'prefix' })}>
-              {t('prefix.actions', { prefix: safe(parameter('prefix') ?? '') || t('range.all') })} ›
-            </a>
-            <Layout separator={separator()} />
+            {(shown) => (
+              <>
+                <TreeView tree={shown} />
+                {/* A phone shows either the tree or the pane. */}
+                <a class="to-prefix" href={hrefWith({ view: 'prefix' })}>
+                  {t('prefix.actions', { prefix: safe(parameter('prefix') ?? '') || t('range.all') })} ›
+                </a>
+                <Layout separator={separator()} />
+              </>
+            )}
           </Match>
         </Switch>
       </section>
@@ -78,6 +65,33 @@ export function KeysScreen(): JSX.Element {
         </Show>
       </section>
     </div>
+  );
+}
+
+/** It is a component, because Solid sets `value` again when any attribute of the same template changes, which erases the typing. */
+function SearchField(props: { readonly pattern: string }): JSX.Element {
+  let typing: number | undefined;
+  onCleanup(() => clearTimeout(typing));
+  const onInput = (text: string): void => {
+    clearTimeout(typing);
+    const search = () => go(hrefWith({ find: text || undefined }), true);
+    if (cluster().usesRanges) typing = setTimeout(search, ETCD_TYPING_MS);
+    else search();
+  };
+  return (
+    <input
+      type="search"
+      class="mono"
+      aria-label={t('search.button')}
+      placeholder={t('search.placeholder')}
+      maxlength={PATTERN_CHARACTERS_MAX}
+      spellcheck="false"
+      value={props.pattern}
+      onInput={(event) => onInput(event.currentTarget.value)}
+      onKeyDown={(event) =>
+        event.key === 'ArrowDown' && document.querySelector<HTMLElement>('.rows')?.focus()
+      }
+    />
   );
 }
 

@@ -1,5 +1,6 @@
 /** Renames or copies a key, or every key below a prefix. */
-import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, createSignal, For, Show } from 'solid-js';
 import { MOVE_KEYS_MAX, type MoveRow, type Scope } from '../../../src/admin/console/protocol.js';
 import { batchesOf } from '../../../src/admin/key-file/index.js';
 import { Confirm } from '../parts/sheet.js';
@@ -8,7 +9,7 @@ import { CallError, call, sleep } from '../shell/api.js';
 import { load } from '../shell/load.js';
 import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
-import { BatchWriter, Consent, Progress, type Step } from './long-work.js';
+import { BatchWriter, Consent, Progress, type Step, Writing } from './long-work.js';
 import { select } from './TreeView.js';
 
 const PREVIEW_KEYS = 8;
@@ -72,7 +73,7 @@ export function MoveKeys({ scope, kind }: { readonly scope: Scope; readonly kind
   const [attempt, setAttempt] = createSignal(0);
   const [overwrite, setOverwrite] = createSignal(false);
   // Consent to overwrite covers only the keys that were shown.
-  const renew = () => [setOverwrite(false), setAttempt(attempt() + 1)];
+  const renew = () => [setOverwrite(false), setAttempt((n) => n + 1)];
   const writer = new BatchWriter(renew);
   const loaded = load<{ to: string; attempt: number }, Plan | Step | undefined>(
     () => ({ to: target(), attempt: attempt() }),
@@ -110,13 +111,13 @@ export function MoveKeys({ scope, kind }: { readonly scope: Scope; readonly kind
         <input
           class="mono"
           autofocus
-          spellcheck={false}
+          spellcheck="false"
           disabled={writer.isRunning}
           value={target()}
           onInput={(event) => [setTarget(event.currentTarget.value), setOverwrite(false), writer.clear()]}
         />
       </label>
-      <writer.View />
+      <Writing writer={writer} />
       <Problem failure={loaded.failure()} needs={t('right.move')} />
       <Progress at={plan() || loaded.failure() ? undefined : (loaded.value() as Step | undefined)} />
       <Show when={!writer.isRunning && plan()}>

@@ -1,5 +1,6 @@
 /** A prefix, or all keys: how many there are, what can be done with them, and their latest changes. */
-import { type JSX, Match, Show, Switch } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Match, Show, Switch } from 'solid-js';
 import { History } from '../changes/History.js';
 import { openSheet } from '../parts/sheet.js';
 import { Command, commandLine, WriteButton } from '../parts/small.js';
@@ -47,9 +48,7 @@ export function PrefixPane(props: { readonly prefix: string }): JSX.Element {
           <a class="back" href={hrefWith({ view: undefined })}>
             ‹ {t('screen.keys')}
           </a>
-          <h2 class="path" classList={{ mono: props.prefix !== '' }}>
-            {safe(props.prefix) || t('range.all')}
-          </h2>
+          <h2 class={['path', { mono: props.prefix !== '' }]}>{safe(props.prefix) || t('range.all')}</h2>
           <p class="facts small">
             <span data-testid="prefix-count">{total() === undefined ? '…' : keyCount(total()!)}</span>
             <a href={href('usage', { prefix: props.prefix || undefined })}>{t('prefix.usage')}</a>

@@ -1,9 +1,11 @@
 /** A long list of rows of equal height, of which only those in view exist. The arrow keys move through it. */
-import { createVirtualizer } from '@tanstack/solid-virtual';
-import { createEffect, createMemo, Index, type JSX, on } from 'solid-js';
+
+import type { JSX } from '@solidjs/web';
+import { createEffect, createMemo, For } from 'solid-js';
+
+import { createVirtualRows } from './virtual-rows.js';
 
 export const ROW_HEIGHT = 28;
-const OVERSCAN = 12;
 
 export interface RowListProps<T> {
   readonly role: 'tree' | 'listbox';
@@ -20,34 +22,24 @@ export interface RowListProps<T> {
   readonly onView?: (rows: readonly T[]) => void;
   readonly children: (
     row: () => T,
-    attributes: () => { id: string; 'aria-selected': boolean },
+    attributes: () => { id: string; 'aria-selected': 'true' | 'false' },
   ) => JSX.Element;
 }
 
 export function RowList<T>(props: RowListProps<T>): JSX.Element {
   let scroller!: HTMLDivElement;
   const height = (): number => props.height ?? ROW_HEIGHT;
-  const virtual = createVirtualizer({
-    get count() {
-      return props.rows.length;
-    },
-    getScrollElement: () => scroller,
-    estimateSize: height,
-    overscan: OVERSCAN,
-  });
-  const first = createMemo(() => virtual.getVirtualItems()[0]?.index ?? 0);
-  const end = createMemo(() => first() + virtual.getVirtualItems().length);
-  const inView = createMemo(() => props.rows.slice(first(), end()));
-  createEffect(() => props.onView?.(inView()));
-  const target = createMemo(() => (props.selected < 0 ? undefined : props.selection));
-  createEffect(
-    on(
-      target,
-      (name) =>
-        name !== undefined &&
-        requestAnimationFrame(() => props.selected >= 0 && virtual.scrollToIndex(props.selected)),
-    ),
+  const { first, end, scrollTo } = createVirtualRows(
+    () => scroller,
+    () => props.rows.length,
+    height,
   );
+  const inView = createMemo(() => props.rows.slice(first(), end()));
+  createEffect(inView, (rows) => props.onView?.(rows));
+  const target = createMemo(() => (props.selected < 0 ? undefined : props.selection));
+  createEffect(target, (name) => {
+    if (name !== undefined) requestAnimationFrame(() => props.selected >= 0 && scrollTo(props.selected));
+  });
   keepPosition(props, () => scroller, height);
   const onKeyDown = (event: KeyboardEvent): void => {
     const page = Math.floor(scroller.clientHeight / height());
@@ -67,7 +59,7 @@ export function RowList<T>(props: RowListProps<T>): JSX.Element {
   const active = () =>
     props.selected >= first() && props.selected < end() ? `row-${props.selected}` : undefined;
   return (
-    // biome-ignore lint/a11y/noStaticElementInteractions lint/a11y/useAriaPropsSupportedByRole lint/a11y/useAriaActivedescendantWithTabindex: the role is a tree or a list box.
+    // biome-ignore lint/a11y/noStaticElementInteractions lint/a11y/useAriaPropsSupportedByRole: the role is a tree or a list box.
     <div
       ref={scroller}
       class="rows"
@@ -81,14 +73,14 @@ export function RowList<T>(props: RowListProps<T>): JSX.Element {
         role="presentation"
         style={{ height: `${props.rows.length * height()}px`, 'padding-top': `${first() * height()}px` }}
       >
-        <Index each={inView()}>
+        <For each={inView()} keyed={false}>
           {(row, at) =>
             props.children(row, () => ({
               id: `row-${first() + at}`,
-              'aria-selected': first() + at === props.selected,
+              'aria-selected': first() + at === props.selected ? 'true' : 'false',
             }))
           }
-        </Index>
+        </For>
       </div>
     </div>
   );
@@ -97,16 +89,14 @@ export function RowList<T>(props: RowListProps<T>): JSX.Element {
 /** Rows that appear or go above the visible ones must not move them. */
 function keepPosition<T>(props: RowListProps<T>, scroller: () => HTMLElement, height: () => number): void {
   createEffect(
-    on(
-      () => props.rows,
-      (rows, before) => {
-        const top = Math.floor(scroller().scrollTop / height());
-        const anchor = top > 0 ? before?.[top] : undefined;
-        if (anchor === undefined || (rows[top] !== undefined && props.idOf(rows[top]) === props.idOf(anchor)))
-          return;
-        const at = rows.findIndex((row) => props.idOf(row) === props.idOf(anchor));
-        if (at >= 0) scroller().scrollTop += (at - top) * height();
-      },
-    ),
+    () => ({ rows: props.rows, rowHeight: height() }),
+    ({ rows, rowHeight }, before) => {
+      const top = Math.floor(scroller().scrollTop / rowHeight);
+      const anchor = top > 0 ? before?.rows[top] : undefined;
+      if (anchor === undefined || (rows[top] !== undefined && props.idOf(rows[top]) === props.idOf(anchor)))
+        return;
+      const at = rows.findIndex((row) => props.idOf(row) === props.idOf(anchor));
+      if (at >= 0) scroller().scrollTop += (at - top) * rowHeight;
+    },
   );
 }

@@ -1,5 +1,6 @@
 /** The hits of a search, as they are found. It says "none" only when it has searched everything. */
-import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, createSignal, Show } from 'solid-js';
 import type { SearchPage } from '../../../src/admin/console/protocol.js';
 import { asciiLowerCase, firstLiteralOf, patternOfShown, printable } from '../../../src/base/stdx/index.js';
 import { Meter, Problem, Restricted } from '../parts/small.js';
@@ -9,7 +10,7 @@ import { load } from '../shell/load.js';
 import { parameter } from '../shell/route.js';
 import { count, percent, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
-import { RowList } from './RowList.js';
+import { ROW_HEIGHT, RowList } from './RowList.js';
 import { select } from './TreeView.js';
 
 /** The search pauses after this many hits, until the user asks for more. */
@@ -75,7 +76,7 @@ export function SearchView(props: { readonly pattern: string; readonly inValues:
           role="listbox"
           label={t('search.hits')}
           rows={hits()}
-          {...(props.inValues && { height: TWO_LINES_HEIGHT })}
+          height={props.inValues ? TWO_LINES_HEIGHT : ROW_HEIGHT}
           selected={selected()}
           selection={parameter('key') ?? ''}
           idOf={({ key }) => key}
@@ -100,8 +101,7 @@ function Hit(props: {
     // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/useFocusableInteractive: the list has the focus and takes the keys.
     <div
       {...props.attributes}
-      class="row hit"
-      classList={{ tall: props.isTall }}
+      class={['row hit', { tall: props.isTall }]}
       role="option"
       onClick={() => select(props.hit.key, false)}
     >
@@ -126,9 +126,5 @@ function Marked(props: { readonly text: string; readonly pattern: string }): JSX
     const lead = at > LEAD_MAX ? `…${props.text.slice(at - LEAD_MAX + 1, at)}` : props.text.slice(0, at);
     return [lead, props.text.slice(at, at + sought.length), props.text.slice(at + sought.length)];
   };
-  return (
-    <span class="row-name">
-      <For each={parts()}>{(part, at) => (at() === 1 ? <mark>{part}</mark> : part)}</For>
-    </span>
-  );
+  return <span class="row-name">{parts().map((part, at) => (at === 1 ? <mark>{part}</mark> : part))}</span>;
 }

@@ -1,5 +1,6 @@
 /** The tree, or with an empty separator the flat list. It follows changes while its rows stay where they are. */
-import { createEffect, createMemo, type JSX, on, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createEffect, createMemo, Show, untrack } from 'solid-js';
 import type { ChildRow } from '../../../src/admin/console/protocol.js';
 import { Problem, Restricted } from '../parts/small.js';
 import { sleep } from '../shell/api.js';
@@ -43,7 +44,11 @@ export function TreeView(props: { readonly tree: Tree }): JSX.Element {
     chosen() !== steppedOn || tree.total() === undefined
       ? tree.reveal(chosen() ?? '', parameter('key') === undefined)
       : undefined;
-  createEffect(on([chosen, createMemo(situation)], () => void show()));
+  const occasion = createMemo(situation);
+  createEffect(
+    () => [chosen(), occasion()],
+    () => void untrack(show),
+  );
   const whenStill = async (): Promise<void> => {
     while (performance.now() - movedAt < POINTER_REST_MS) await sleep(100);
   };
@@ -102,16 +107,15 @@ function TreeRow(props: {
   readonly onClick: () => void;
 }): JSX.Element {
   let element!: HTMLDivElement;
-  let flash: Animation | undefined;
   const node = createMemo(() => (props.row.kind === 'node' ? props.row.node : undefined));
-  createEffect(() => {
-    const ageMs = performance.now() - (node()?.changedAt ?? Number.NEGATIVE_INFINITY);
-    flash?.cancel();
-    if (ageMs < FLASH_MS)
-      flash = element.animate(
-        { backgroundColor: ['var(--flash)', 'transparent'] },
-        { duration: FLASH_MS, delay: -ageMs },
-      );
+  createEffect(node, (shown) => {
+    const ageMs = performance.now() - (shown?.changedAt ?? Number.NEGATIVE_INFINITY);
+    if (ageMs >= FLASH_MS) return;
+    const flash = element.animate(
+      { backgroundColor: ['var(--flash)', 'transparent'] },
+      { duration: FLASH_MS, delay: -ageMs },
+    );
+    return () => flash.cancel();
   });
   const name = (): string => {
     const { row } = props;
@@ -123,11 +127,10 @@ function TreeRow(props: {
     <div
       ref={element}
       {...props.attributes}
-      class="row"
-      classList={{ prefix: node()?.isPrefix, quiet: node() === undefined }}
+      class={['row', { prefix: node()?.isPrefix, quiet: node() === undefined }]}
       role="treeitem"
       aria-level={props.row.depth + 1}
-      aria-expanded={props.row.kind === 'node' && props.row.node.isPrefix ? props.row.isOpen : undefined}
+      aria-expanded={props.row.kind === 'node' && props.row.node.isPrefix ? `${props.row.isOpen}` : undefined}
       style={{ 'padding-left': `${8 + INDENT * props.row.depth}px` }}
       onClick={() => props.onClick()}
     >

@@ -1,5 +1,6 @@
 /** Edits one value. Every keystroke goes into a draft, so that leaving the editor loses nothing. */
-import { createSignal, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, Show, untrack } from 'solid-js';
 import type { Entry } from '../../../src/admin/console/protocol.js';
 import { openSheet } from '../parts/sheet.js';
 import { Choice } from '../parts/small.js';
@@ -24,11 +25,11 @@ interface EditorProps {
 export function ValueEditor(props: EditorProps): JSX.Element {
   const { name: key, base } = props;
   const original = base.value.text!;
-  const resumed = draftOf(key);
-  const isSecret = props.isMasked || resumed?.isSecret === true;
+  const resumed = untrack(() => draftOf(key));
+  const isSecret = untrack(() => props.isMasked) || resumed?.isSecret === true;
   const [text, setText] = createSignal(resumed?.text ?? original);
-  const [isIndented, setIndented] = createSignal(isIndentable(original) && isIndentable(text()));
   const mayIndent = isIndentable(original);
+  const [isIndented, setIndented] = createSignal(mayIndent && isIndentable(untrack(text)));
   const change = (edited: string): void => {
     setText(edited);
     if (edited === original) dropDraft(key);

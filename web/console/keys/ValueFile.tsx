@@ -1,4 +1,5 @@
-import { createSignal, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, Show } from 'solid-js';
 import { decodeLossless } from '../../../src/base/stdx/index.js';
 import { FileField } from '../parts/small.js';
 import { bytes } from '../texts/format.js';

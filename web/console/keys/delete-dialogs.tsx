@@ -1,5 +1,6 @@
 /** The dialogs that delete a key or a prefix. They promise an undo only where the page can make it. */
-import { createSignal, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, Show } from 'solid-js';
 import type { Entry } from '../../../src/admin/console/protocol.js';
 import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
 import { Command, commandLine, Problem, Prose } from '../parts/small.js';

@@ -1,5 +1,6 @@
 /** The dialogs that create and change keys. Each write is guarded by the revision that the user has seen. */
-import { createSignal, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, Show, untrack } from 'solid-js';
 import type { Entry } from '../../../src/admin/console/protocol.js';
 import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
 import { commandLine } from '../parts/small.js';
@@ -141,11 +142,12 @@ export function SaveKey(props: {
 }
 
 export function NewKey(props: { readonly prefix: string }): JSX.Element {
-  const [key, setKey] = createSignal(draftOf()?.key ?? props.prefix);
-  const [text, setText] = createSignal(draftOf()?.text ?? '');
+  const resumed = untrack(draftOf);
+  const [key, setKey] = createSignal(resumed?.key ?? props.prefix);
+  const [text, setText] = createSignal(resumed?.text ?? '');
   const [uploaded, setUploaded] = createSignal<string>();
   const [isFileChosen, setFileChosen] = createSignal(false);
-  const [ttl, setTtl] = createSignal(draftOf()?.ttl ?? '');
+  const [ttl, setTtl] = createSignal(resumed?.ttl ?? '');
   draftNewKey(() => ({ key: key(), text: text(), ttl: ttl() }));
   const value = () => uploaded() ?? text();
   const isTtlValid = () => ttl() === '' || (/^[1-9]\d*$/.test(ttl()) && Number(ttl()) <= TTL_SECONDS_MAX);
@@ -177,7 +179,7 @@ export function NewKey(props: { readonly prefix: string }): JSX.Element {
         <input
           class="mono"
           autofocus
-          spellcheck={false}
+          spellcheck="false"
           value={key()}
           onInput={(event) => setKey(event.currentTarget.value)}
         />
@@ -185,7 +187,7 @@ export function NewKey(props: { readonly prefix: string }): JSX.Element {
       <Show when={isTaken()}>
         <p class="notice">{t('new.taken')}</p>
       </Show>
-      <div class="field" classList={{ replaced: uploaded() !== undefined }}>
+      <div class={['field', { replaced: uploaded() !== undefined }]}>
         {t('value.label')}
         <Code text={text()} view="text" label={t('value.label')} onChange={setText} />
       </div>
@@ -212,7 +214,7 @@ function TtlField(props: {
       <input
         inputmode="numeric"
         value={props.ttl}
-        aria-invalid={!props.isValid}
+        aria-invalid={!props.isValid ? 'true' : 'false'}
         onInput={(event) => props.onInput(event.currentTarget.value.trim())}
       />
     </label>

@@ -1,5 +1,6 @@
 /** Work of many requests: its progress, the way to stop it, and the report of what was done if it ends early. */
-import { createSignal, type JSX, onCleanup, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, onCleanup, Show } from 'solid-js';
 import { sendInParts } from '../../../src/admin/key-file/index.js';
 import { announce } from '../parts/sheet.js';
 import { Meter } from '../parts/small.js';
@@ -46,8 +47,16 @@ export class BatchWriter {
     onCleanup(() => (this.#isClosed = true));
   }
 
+  get progress(): Step | undefined {
+    return this.#progress[0]();
+  }
+
+  get report(): string {
+    return this.#report[0]();
+  }
+
   get isRunning(): boolean {
-    return this.#progress[0]() !== undefined;
+    return this.progress !== undefined;
   }
 
   /** `write` resolves to the reason why it wrote nothing, if so. Resolves to true if every batch is written. */
@@ -96,16 +105,23 @@ export class BatchWriter {
     this.#report[1]('');
   }
 
-  readonly View = (): JSX.Element => (
+  stop(): void {
+    this.#isStopped = true;
+  }
+}
+
+/** It is no field of the class, because Solid's compiler loses `this` in the JSX of a field. */
+export function Writing(props: { readonly writer: BatchWriter }): JSX.Element {
+  return (
     <>
-      <Progress at={this.#progress[0]()}>
-        <button type="button" onClick={() => (this.#isStopped = true)}>
+      <Progress at={props.writer.progress}>
+        <button type="button" onClick={() => props.writer.stop()}>
           {t('search.stop')}
         </button>
       </Progress>
-      <Show when={this.#report[0]()}>
+      <Show when={props.writer.report}>
         <p class="notice bad" role="alert" data-testid="report">
-          {this.#report[0]()}
+          {props.writer.report}
         </p>
       </Show>
     </>

@@ -1,5 +1,6 @@
 /** A lease with its time and its keys, which is also the preview of its revocation. */
-import { createSignal, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, For, Show } from 'solid-js';
 import type { LeaseDetails } from '../../../src/admin/console/protocol.js';
 import { Consent } from '../keys/long-work.js';
 import { Confirm, openSheet } from '../parts/sheet.js';
@@ -112,6 +113,7 @@ function Details(props: { readonly lease: LeaseDetails }): JSX.Element {
           keys: keyCount(props.lease.total),
         })}
       </p>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
       <ul class="change-list lease-keys mono" tabindex="0" aria-label={t('screen.keys')}>
         <For each={props.lease.keys}>{(key) => <li>{safe(key)}</li>}</For>
         <Show when={props.lease.total > props.lease.keys.length}>

@@ -1,5 +1,6 @@
 /** Who holds a lock or leads an election, and who waits. */
-import { For, Index, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import type { Contender } from '../../../src/admin/console/protocol.js';
 import { Problem, Table } from '../parts/small.js';
 import { call } from '../shell/api.js';
@@ -29,7 +30,7 @@ export function Locks(): JSX.Element {
           {t('lock.name')}
           <input
             class="mono"
-            spellcheck={false}
+            spellcheck="false"
             placeholder="/locks/deploy"
             value={chosen() ?? ''}
             onChange={(event) => go(lockHref(event.currentTarget.value))}
@@ -74,9 +75,9 @@ function Queue(props: { readonly name: string }): JSX.Element {
       <Problem failure={lock.failure()} needs={t('right.read', { key: safe(`${props.name}/`) })} />
       <Show when={queue().length > 0}>
         <Table label={t('usage.locks')} headings={[t('table.state'), t('lock.contender'), t('value.lease')]}>
-          <Index each={queue()}>
+          <For each={queue()} keyed={false}>
             {(contender, at) => <Line contender={contender()} place={at} onRevoked={lock.reload} />}
-          </Index>
+          </For>
         </Table>
         <Show when={lock.value()!.total > queue().length}>
           <p class="history-end quiet small">
@@ -96,7 +97,7 @@ function Line(props: {
   return (
     <tr>
       <th scope="row">
-        <span class="tag" classList={{ leader: props.place === 0 }}>
+        <span class={['tag', { leader: props.place === 0 }]}>
           {props.place === 0 ? t('lock.holder') : t('lock.waiter', { n: props.place })}
         </span>
       </th>

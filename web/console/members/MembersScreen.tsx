@@ -1,5 +1,6 @@
 /** Each member, and what an operation on it will cost before it is done. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import type { MemberRow } from '../../../src/admin/console/protocol.js';
 import { stateText } from '../overview/Ring.js';
 import { openSheet } from '../parts/sheet.js';
@@ -104,7 +105,7 @@ function MemberCard(props: { readonly member: MemberRow }): JSX.Element {
           </div>
         </Show>
       </header>
-      <p class="what-if" classList={{ 'bad-text': whatIf(member).isBad }} data-testid="what-if">
+      <p class={['what-if', { 'bad-text': whatIf(member).isBad }]} data-testid="what-if">
         {whatIf(member).text}{' '}
         <Show when={isSimulated()}>
           <a

@@ -1,5 +1,6 @@
 /** The dialogs that change the members. */
-import { createSignal, type JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal } from 'solid-js';
 import type { MemberRow } from '../../../src/admin/console/protocol.js';
 import { shellWord } from '../../../src/base/stdx/index.js';
 import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
@@ -71,7 +72,7 @@ export function RemoveMember({ member }: Props): JSX.Element {
       toType={name}
       run={() => call('removeMember', { id: member.id }).then(() => t('event.removed', { name }))}
     >
-      <p classList={{ 'notice bad': outcome().spare <= 0 }}>{outcomeText(outcome())}</p>
+      <p class={{ 'notice bad': outcome().spare <= 0 }}>{outcomeText(outcome())}</p>
       <p>{t(member.name === cluster().servedBy ? 'remove.self' : 'remove.help')}</p>
     </Confirm>
   );

@@ -1,5 +1,6 @@
 /** The last minutes: who led, and three figures. Each chart gives its current and its highest value as text. */
-import { createMemo, createSignal, Index, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, createSignal, For, Show } from 'solid-js';
 import type { Sample } from '../../../src/admin/console/protocol.js';
 import { cluster, isBlind, samples } from '../shell/live.js';
 import { clock, duration, figure, safe } from '../texts/format.js';
@@ -107,9 +108,9 @@ function Chart(props: {
         </Show>
       </svg>
       <div class="chart-x quiet" aria-hidden="true">
-        <Index each={endMs() > 0 ? [1, 0.5, 0] : []}>
+        <For each={endMs() > 0 ? [1, 0.5, 0] : []} keyed={false}>
           {(part) => <span>{clock(endMs() - part() * spanMs())}</span>}
-        </Index>
+        </For>
       </div>
     </figure>
   );
@@ -130,13 +131,13 @@ function Leaders(): JSX.Element {
     <div class="leaders small">
       <span class="quiet">{t('charts.leader')}</span>
       <ol>
-        <Index each={terms()}>
+        <For each={terms()} keyed={false}>
           {(term, at) => (
-            <li classList={{ none: term().leader === '' }} style={{ width: `${100 * widthOf(at)}%` }}>
+            <li class={{ none: term().leader === '' }} style={{ width: `${100 * widthOf(at)}%` }}>
               {term().leader === '' ? t('charts.none') : safe(term().leader ?? t('charts.unknown'))}
             </li>
           )}
-        </Index>
+        </For>
       </ol>
     </div>
   );

@@ -1,5 +1,6 @@
 /** The findings of `doctor`, and what to do when the cluster rejects the console. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import type { FindingRow } from '../../../src/admin/console/protocol.js';
 import { language } from '../../kit/language.js';
 import { Command, Prose } from '../parts/small.js';

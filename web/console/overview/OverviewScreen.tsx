@@ -1,5 +1,6 @@
 /** Says in one sentence whether to act, and then what to do. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import type { BackupState, MemberRow } from '../../../src/admin/console/protocol.js';
 import { Meter, Prose, Table } from '../parts/small.js';
 import { cluster, goneSince, hasLeader } from '../shell/live.js';
@@ -82,7 +83,7 @@ function MemberLine(props: { readonly member: MemberRow }): JSX.Element {
     <tr data-testid={`member-${props.member.name}`} data-state={props.member.state}>
       <th scope="row">{safe(props.member.name)}</th>
       <td
-        classList={{
+        class={{
           'bad-text': ['down', 'refused', 'no-leader', 'waiting', 'repairing'].includes(props.member.state),
         }}
       >

@@ -1,5 +1,6 @@
 /** The members in a ring, drawn as in the Lab. A line joins the leader to each member that follows it, and a dotted one marks a broken link. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import type { MemberRow } from '../../../src/admin/console/protocol.js';
 import { MemberBody } from '../../kit/MemberBody.js';
 import { CROWN, MEMBER_RADIUS } from '../../kit/member-shape.js';
@@ -45,8 +46,7 @@ export function Ring(): JSX.Element {
         {(member, index) => (
           <Show when={leader() >= 0 && index() !== leader() && !isDetoured(member)}>
             <path
-              class="ring-link"
-              classList={{ broken: member.state !== 'follower' }}
+              class={['ring-link', { broken: member.state !== 'follower' }]}
               d={`M${placeOf(leader())}L${placeOf(index())}`}
             />
           </Show>
@@ -89,7 +89,7 @@ function Member(props: { readonly member: MemberRow; readonly at: readonly [numb
       <Show when={state() === 'leader'}>
         <path class="crown" d={CROWN} transform={`translate(0 ${-MEMBER_RADIUS - 6}) scale(1.3)`} />
       </Show>
-      <text class="ring-name" classList={{ small: name().length > LARGE_CHARACTERS_MAX }} y="5">
+      <text class={['ring-name', { small: name().length > LARGE_CHARACTERS_MAX }]} y="5">
         {tail(INSIDE_CHARACTERS_MAX)}
       </text>
       <text class="ring-note" y={MEMBER_RADIUS + 18}>

@@ -1,5 +1,6 @@
 /** The slow requests of the last minutes, each with the step that took most of its time. */
-import { Index, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import type { Overview } from '../../../src/admin/console/protocol.js';
 import { Table } from '../parts/small.js';
 import { cluster } from '../shell/live.js';
@@ -53,7 +54,9 @@ export function SlowRequests(): JSX.Element {
       <section class="card stack slow-requests" data-testid="slow-requests">
         <h2>{t('slow.title')}</h2>
         <Table label={t('slow.title')} headings={headings()}>
-          <Index each={cluster().slowRequests}>{(request) => <Row request={request()} />}</Index>
+          <For each={cluster().slowRequests} keyed={false}>
+            {(request) => <Row request={request()} />}
+          </For>
         </Table>
       </section>
     </Show>

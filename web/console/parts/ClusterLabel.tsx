@@ -1,5 +1,5 @@
 /** Names the cluster, so that production is not taken for staging. */
-import type { JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
 import { cluster } from '../shell/live.js';
 import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';

@@ -1,6 +1,6 @@
 /** The one dialog that may be open, and the frame of every dialog that changes something. */
-import { createEffect, createMemo, createSignal, type JSX, on, onCleanup, Show } from 'solid-js';
-import { Dynamic } from 'solid-js/web';
+import type { JSX } from '@solidjs/web';
+import { createEffect, createMemo, createSignal, flush, onCleanup, Show } from 'solid-js';
 import { Dialog } from '../../kit/Dialog.js';
 import { asCallError, type CallError } from '../shell/api.js';
 import { cluster, mayWrite } from '../shell/live.js';
@@ -9,7 +9,7 @@ import { route } from '../shell/route.js';
 import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { ClusterLine } from './ClusterLabel.js';
-import { Command, Problem, problemText } from './small.js';
+import { Command, Guarded, Problem, problemText } from './small.js';
 
 const TOAST_MS = 5000;
 
@@ -23,7 +23,8 @@ export function openSheet(content: () => JSX.Element): void {
 }
 
 export function closeSheet(): void {
-  setSheet(undefined);
+  // Nothing outside a modal dialog can take the focus until the dialog is gone.
+  flush(() => setSheet(undefined));
   if (opener instanceof HTMLElement) opener.focus();
 }
 
@@ -33,17 +34,19 @@ export function announce(text: string): void {
 }
 
 export function Sheets(): JSX.Element {
-  createEffect(
-    on(
-      createMemo(() => route().screen),
-      () => setSheet(undefined),
-    ),
-  );
+  const screen = createMemo(() => route().screen);
+  createEffect(screen, () => void setSheet(undefined));
   return (
     <>
-      <IsPreview.Provider value={true}>
-        <Dynamic component={sheet()} />
-      </IsPreview.Provider>
+      <IsPreview value={true}>
+        <Show when={sheet()} keyed>
+          {(Content) => (
+            <Guarded>
+              <Content />
+            </Guarded>
+          )}
+        </Show>
+      </IsPreview>
       <output class="toast">{toast()}</output>
     </>
   );
@@ -119,13 +122,13 @@ export function Confirm(props: ConfirmProps): JSX.Element {
             <input
               class="mono"
               autocomplete="off"
-              spellcheck={false}
+              spellcheck="false"
               onInput={(event) => setTyped(event.currentTarget.value)}
             />
           </label>
         </Show>
         <footer class="buttons">
-          <Problem failure={failure()} {...(props.needs !== undefined && { needs: props.needs })} />
+          <Problem failure={failure()} needs={props.needs} />
           <span class="quiet small">{obstacle()}</span>
           <button type="button" onClick={closeSheet}>
             {t(obstacle() === undefined ? 'page.cancel' : 'page.close')}

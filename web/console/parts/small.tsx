@@ -1,5 +1,6 @@
 /** Small parts that several screens use. */
-import { createSignal, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createEffect, createSignal, Errored, For, Show } from 'solid-js';
 import type { KeyRangeRow } from '../../../src/admin/console/protocol.js';
 import { portableWord } from '../../../src/base/stdx/index.js';
 import type { CallError } from '../shell/api.js';
@@ -64,9 +65,11 @@ export function Command(props: { readonly line: string }): JSX.Element {
 /** Text in which a line does not break at the dashes of a flag. */
 export function Prose(props: { readonly text: string }): JSX.Element {
   return (
-    <For each={props.text.split(/(--[a-z][a-z-]*)/)}>
-      {(part, at) => (at() % 2 === 1 ? <span class="flag">{part}</span> : part)}
-    </For>
+    <>
+      {props.text
+        .split(/(--[a-z][a-z-]*)/)
+        .map((part, at) => (at % 2 === 1 ? <span class="flag">{part}</span> : part))}
+    </>
   );
 }
 
@@ -79,7 +82,7 @@ export function problemText({ code, message }: CallError, needs = t('right.root'
 
 export function Problem(props: {
   readonly failure: CallError | undefined;
-  readonly needs?: string;
+  readonly needs?: string | undefined;
 }): JSX.Element {
   return (
     <Show when={props.failure}>
@@ -90,6 +93,15 @@ export function Problem(props: {
       )}
     </Show>
   );
+}
+
+/** Shows an error of its children in their place. An error that no boundary catches stops all updates of the page. */
+export function Guarded(props: { readonly children: JSX.Element }): JSX.Element {
+  const notice = (error: () => unknown): JSX.Element => {
+    createEffect(error, (thrown) => reportError(thrown));
+    return <p class="notice bad">{safe(String(error()))}</p>;
+  };
+  return <Errored fallback={notice}>{props.children}</Errored>;
 }
 
 export function FileField(props: {
@@ -135,7 +147,11 @@ export function Choice<T extends string>(props: {
     <fieldset class="choice" aria-label={props.label}>
       <For each={props.options}>
         {(option) => (
-          <button type="button" aria-pressed={option === props.chosen} onClick={() => props.onChoose(option)}>
+          <button
+            type="button"
+            aria-pressed={option === props.chosen ? 'true' : 'false'}
+            onClick={() => props.onChoose(option)}
+          >
             {props.text(option)}
           </button>
         )}
@@ -181,14 +197,13 @@ export function Table(props: {
   readonly children: JSX.Element;
 }): JSX.Element {
   return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
     <section class="table" aria-label={props.label} tabindex="0">
       <table>
         <thead>
           <tr>
             <For each={props.headings}>
-              {(heading) => (
-                <th classList={{ number: heading.endsWith('>') }}>{heading.replace(/>$/, '')}</th>
-              )}
+              {(heading) => <th class={{ number: heading.endsWith('>') }}>{heading.replace(/>$/, '')}</th>}
             </For>
           </tr>
         </thead>

@@ -1,23 +1,13 @@
 /** The page: the login form, or the bar with one screen below it. */
-import {
-  createEffect,
-  createSignal,
-  ErrorBoundary,
-  For,
-  type JSX,
-  Match,
-  onCleanup,
-  Show,
-  Switch,
-} from 'solid-js';
-import { Dynamic } from 'solid-js/web';
+import { dynamic, type JSX } from '@solidjs/web';
+import { createEffect, createSignal, For, flush, Match, onCleanup, Show, Switch } from 'solid-js';
 import { language } from '../../kit/language.js';
 import { Mark, Settings } from '../../kit/Settings.js';
 import { headline, toneOf } from '../overview/headline.js';
 import { OverviewScreen } from '../overview/OverviewScreen.js';
 import { ClusterLabel, clusterTitle } from '../parts/ClusterLabel.js';
 import { Sheets } from '../parts/sheet.js';
-import { Problem } from '../parts/small.js';
+import { Guarded, Problem } from '../parts/small.js';
 import { count, duration, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { token } from './api.js';
@@ -41,16 +31,24 @@ function Loading(): JSX.Element {
 }
 
 export function App(): JSX.Element {
-  createEffect(() => {
-    document.documentElement.lang = language();
+  const title = (): string => {
     const sign = hasPicture() && (toneOf() === 'bad' || goneSince() !== undefined) ? '⚠ ' : '';
     const name = hasPicture() ? `${clusterTitle()} · ` : '';
-    document.title = `${sign}${name}${t(`screen.${route().screen}`)} · Quoin`;
-  });
+    return `${sign}${name}${t(`screen.${route().screen}`)} · Quoin`;
+  };
+  createEffect(
+    () => [language(), title()],
+    ([lang, text]) => {
+      document.documentElement.lang = lang;
+      document.title = text;
+    },
+  );
   return (
     <Show when={hasBegun()}>
       <Show when={token()} fallback={<Login />} keyed>
-        <Console />
+        <Guarded>
+          <Console />
+        </Guarded>
       </Show>
     </Show>
   );
@@ -58,7 +56,10 @@ export function App(): JSX.Element {
 
 function Console(): JSX.Element {
   followCluster();
-  createEffect(() => hasPicture() && setTimeout(loadLater, LATER_PARTS_MS));
+  createEffect(hasPicture, (isShown) => {
+    if (isShown) setTimeout(loadLater, LATER_PARTS_MS);
+  });
+  const DraftsBanner = dynamic(() => later()?.DraftsBanner);
   const onKey = (event: KeyboardEvent): void => {
     const isTyping = event
       .composedPath()
@@ -89,16 +90,19 @@ function Console(): JSX.Element {
         }
       >
         <Banner />
-        <Dynamic component={later()?.DraftsBanner} />
-        <main classList={{ gone: goneSince() !== undefined }}>
+        <DraftsBanner />
+        <main class={{ gone: goneSince() !== undefined }}>
           <Show when={route().screen} keyed>
-            {(screen) => (
-              <ErrorBoundary fallback={(error) => <p class="notice bad">{safe(String(error))}</p>}>
-                <Dynamic
-                  component={screen === 'overview' ? OverviewScreen : (later()?.[screen] ?? Loading)}
-                />
-              </ErrorBoundary>
-            )}
+            {(screen) => {
+              const Screen = dynamic(() =>
+                screen === 'overview' ? OverviewScreen : (later()?.[screen] ?? Loading),
+              );
+              return (
+                <Guarded>
+                  <Screen />
+                </Guarded>
+              );
+            }}
           </Show>
         </main>
         <Sheets />
@@ -109,7 +113,10 @@ function Console(): JSX.Element {
 
 function search(): void {
   if (route().screen !== 'keys') go(href('keys'));
-  void loadLater().then(() => document.querySelector<HTMLInputElement>('input[type=search]')?.select());
+  void loadLater().then(() => {
+    flush();
+    document.querySelector<HTMLInputElement>('input[type=search]')?.select();
+  });
 }
 
 function Bar(): JSX.Element {

@@ -1,4 +1,5 @@
-import { createSignal, type JSX, Match, onCleanup, Show, Switch } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, Match, onCleanup, Show, Switch } from 'solid-js';
 import type { LoginKind } from '../../../src/admin/console/protocol.js';
 import { Mark, Settings } from '../../kit/Settings.js';
 import { Problem } from '../parts/small.js';

@@ -1,4 +1,5 @@
-import { For, type JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For } from 'solid-js';
 import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { cluster } from './live.js';

@@ -1,5 +1,5 @@
 /** Calls the console's server. */
-import { createSignal } from 'solid-js';
+import { createSignal, untrack } from 'solid-js';
 import {
   type Calls,
   type Failure,
@@ -35,7 +35,7 @@ export async function call<Name extends keyof Calls>(
   request: RequestOf<Name>,
   signal?: AbortSignal,
 ): Promise<ResponseOf<Name>> {
-  const used = token();
+  const used = untrack(token);
   const headers = { 'Content-Type': 'application/json', 'X-Quoin-Session': used };
   let response: Response;
   let body: unknown;

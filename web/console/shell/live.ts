@@ -1,8 +1,7 @@
 /** The picture of the cluster, which is polled while the tab is visible. */
-import { createEffect, createSignal, onCleanup } from 'solid-js';
-import { createStore, reconcile } from 'solid-js/store';
+import { createEffect, createSignal, createStore, onSettled, reconcile, untrack } from 'solid-js';
 import type { Overview, Sample } from '../../../src/admin/console/protocol.js';
-import { asCallError, type CallError, call, isFromProxy, sleep } from './api.js';
+import { asCallError, type CallError, call, isFromProxy, sleep, token } from './api.js';
 
 const POLL_MS = 500;
 /** A healthy cluster with this many requests per second is asked less often, unless its state changes. */
@@ -14,7 +13,8 @@ const SEARCH_WAIT_MS = 5000;
 const TIMEOUT_MS_MIN = 1500;
 export const TIMELINE_MS = 15 * 60_000;
 
-const [store, setStore] = createStore<{ overview?: Overview }>({});
+/** The overview outlives its session, because what is being removed from the page may still read it. */
+const [store, setStore] = createStore<{ overview?: Overview; token?: string }>({});
 export const [samples, setSamples] = createSignal<readonly Sample[]>([]);
 /** When the last picture arrived, by this machine's clock, while the server does not respond. */
 export const [goneSince, setGoneSince] = createSignal<number>();
@@ -25,7 +25,7 @@ const [isSearching, setSearching] = createSignal(false);
 export const [now, setNow] = createSignal(Date.now());
 setInterval(() => setNow(Date.now()), 1000);
 
-export const hasPicture = (): boolean => store.overview !== undefined;
+export const hasPicture = (): boolean => store.token === token();
 export const cluster = (): Overview => store.overview!;
 
 export const hasLeader = (): boolean => cluster().members.some(({ state }) => state === 'leader');
@@ -42,11 +42,14 @@ export const situation = (): string =>
 
 /** Tells the polling when a component's search is running. */
 export function noteSearch(isRunning: () => boolean): void {
-  createEffect(() => setSearching(isRunning()));
-  onCleanup(() => setSearching(false));
+  createEffect(isRunning, (running) => {
+    setSearching(running);
+    return () => setSearching(false);
+  });
 }
 
 export function followCluster(): void {
+  const session = untrack(token);
   let isOn = true;
   let arrivedAt = Date.now();
   const poll = async (): Promise<void> => {
@@ -63,7 +66,7 @@ export function followCluster(): void {
       const oldestMs = overview.nowMs - TIMELINE_MS;
       if (overview.samples.length > 0)
         setSamples([...samples(), ...overview.samples].filter(({ atMs }) => atMs >= oldestMs));
-      setStore(reconcile({ overview: { ...overview, samples: [] } }, { merge: true }));
+      setStore(reconcile({ overview: { ...overview, samples: [] }, token: session }));
       setGoneSince(undefined);
       setProxyFailure(undefined);
       arrivedAt = Date.now();
@@ -75,12 +78,15 @@ export function followCluster(): void {
       clearTimeout(late);
     }
   };
-  void (async () => {
+  const follow = async (): Promise<void> => {
     for (; isOn; await sleep(POLL_MS)) if (!document.hidden) await poll();
-  })();
-  onCleanup(() => {
-    isOn = false;
-    setStore(reconcile({}));
-    setGoneSince(undefined);
+  };
+  onSettled(() => {
+    void follow();
+    return () => {
+      isOn = false;
+      setStore((state) => void delete state.token);
+      setGoneSince(undefined);
+    };
   });
 }

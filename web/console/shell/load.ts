@@ -1,12 +1,11 @@
 /** Loads data for a component, and cancels the request when its inputs change or the component goes. */
 import {
-  batch,
   createContext,
   createEffect,
   createMemo,
   createSignal,
-  on,
   onCleanup,
+  untrack,
   useContext,
 } from 'solid-js';
 import { asCallError, type CallError, sleep } from './api.js';
@@ -40,24 +39,31 @@ export function load<Input, T>(
     const present = situation();
     return isPreview && isComplete ? before : present;
   });
-  createEffect(on(identity, () => batch(() => [setValue(undefined), setFailure(undefined)])));
+  createEffect(identity, () => {
+    setValue(undefined);
+    setFailure(undefined);
+  });
   createEffect(
-    on([identity, attempt, occasion], () => {
+    () => [identity(), attempt(), occasion()],
+    () => {
       isComplete = false;
       const stop = new AbortController();
-      onCleanup(() => stop.abort());
-      const show = (next: T): void =>
-        void (stop.signal.aborted || batch(() => [setValue(() => next), setFailure(undefined)]));
-      read(input(), stop.signal, show).then(
+      const show = (next: T): void => {
+        if (stop.signal.aborted) return;
+        setValue(() => next);
+        setFailure(undefined);
+      };
+      untrack(() => read(input(), stop.signal, show)).then(
         (result) => {
           isComplete ||= !stop.signal.aborted;
           show(result);
         },
         (error) => stop.signal.aborted || setFailure(asCallError(error)),
       );
-    }),
+      return () => stop.abort();
+    },
   );
-  return { value, failure, reload: () => setAttempt(attempt() + 1) };
+  return { value, failure, reload: () => setAttempt((n) => n + 1) };
 }
 
 /** Calls `refresh` whenever the cluster's revision has changed, but never twice at once and at most about once a second. */
@@ -68,7 +74,7 @@ export function onChanges(
   const stop = new AbortController();
   onCleanup(() => stop.abort());
   const stamp = (): string => `${cluster().revision} ${alsoWhen()}`;
-  void (async () => {
+  const follow = async (): Promise<void> => {
     let seen = stamp();
     for (let restMs = 0; !stop.signal.aborted; await sleep(restMs || 100)) {
       restMs = 0;
@@ -83,5 +89,6 @@ export function onChanges(
       const costMs = cluster()?.usesRanges ? performance.now() - began : 0;
       restMs = Math.max(REFRESH_MS_MIN, REFRESH_REST_FACTOR * costMs);
     }
-  })();
+  };
+  void untrack(follow);
 }

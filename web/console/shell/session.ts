@@ -1,5 +1,5 @@
 /** Begins and keeps the session. Its token lives in this tab's storage, and a new tab asks the open ones for it. */
-import { createEffect, createRoot, createSignal } from 'solid-js';
+import { createEffect, createRoot, createSignal, flush } from 'solid-js';
 import { t } from '../texts/index.js';
 import { dropAllDrafts, hasDrafts } from '../values/drafts.js';
 import { asCallError, call, setToken, sleep, token } from './api.js';
@@ -18,18 +18,18 @@ export async function beginSession(): Promise<void> {
     if (data === '') token() !== '' && tabs.postMessage(token());
     else if (token() === '') setToken(String(data));
   };
-  setToken(sessionStorage.getItem(NAME) ?? '');
+  flush(() => setToken(sessionStorage.getItem(NAME) ?? ''));
   await useCode();
+  flush();
   addEventListener('hashchange', () => void useCode());
   if (token() === '') {
     tabs.postMessage('');
     await sleep(OTHER_TABS_MS);
   }
   createRoot(() =>
-    createEffect((before) => {
-      sessionStorage.setItem(NAME, token());
-      if (before && token() === '') setExpired(true);
-      return token();
+    createEffect(token, (present, before) => {
+      sessionStorage.setItem(NAME, present);
+      if (before && present === '') setExpired(true);
     }),
   );
   setBegun(true);

@@ -1,5 +1,6 @@
 /** Which connections and users send the requests. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import type { ClientRow } from '../../../src/admin/console/protocol.js';
 import { Problem, Table } from '../parts/small.js';
 import { call, sleep } from '../shell/api.js';

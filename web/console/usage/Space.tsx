@@ -1,5 +1,6 @@
 /** The database by prefix, and the steps that free space. */
-import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, createSignal, For, Show, untrack } from 'solid-js';
 import type { ChildRow, UsageSoFar } from '../../../src/admin/console/protocol.js';
 import { openSheet } from '../parts/sheet.js';
 import { Meter, Problem, Restricted, Table } from '../parts/small.js';
@@ -25,7 +26,9 @@ const UNASKED_BYTES_MAX = 16 * 1024 * 1024;
 
 export function Space(): JSX.Element {
   const usedBytes = () => Math.max(0, ...cluster().members.map((member) => member.usedBytes ?? 0));
-  const [isAsked, setAsked] = createSignal(!cluster().usesRanges || usedBytes() <= UNASKED_BYTES_MAX);
+  const [isAsked, setAsked] = createSignal(
+    untrack(() => !cluster().usesRanges || usedBytes() <= UNASKED_BYTES_MAX),
+  );
   return (
     <>
       <Database />
@@ -150,7 +153,7 @@ function Database(): JSX.Element {
 const sizeOf = ({ bytes, historyBytes }: ChildRow): number => bytes + historyBytes;
 const history = (row: ChildRow): string => (cluster().usesRanges ? '–' : bytes(row.historyBytes));
 
-function prefixLine(name: JSX.Element, row: ChildRow, whole: ChildRow): JSX.Element {
+function prefixLine(name: JSX.Element, row: ChildRow, whole: () => ChildRow): JSX.Element {
   return (
     <tr>
       <th scope="row">{name}</th>
@@ -158,11 +161,11 @@ function prefixLine(name: JSX.Element, row: ChildRow, whole: ChildRow): JSX.Elem
         <span class="with-meter">
           <Meter
             parts={[
-              ['live', row.bytes / sizeOf(whole)],
-              ['old', row.historyBytes / sizeOf(whole)],
+              ['live', row.bytes / sizeOf(whole())],
+              ['old', row.historyBytes / sizeOf(whole())],
             ]}
           />
-          {percent(sizeOf(row) / sizeOf(whole))}
+          {percent(sizeOf(row) / sizeOf(whole()))}
         </span>
       </td>
       <td class="number">{bytes(row.bytes)}</td>
@@ -199,7 +202,7 @@ function Progress(props: Measurement): JSX.Element {
 
 function Prefixes(props: Measurement): JSX.Element {
   const whole = () => props.sums.whole;
-  const line = (name: JSX.Element, row: ChildRow) => prefixLine(name, row, whole());
+  const line = (name: JSX.Element, row: ChildRow) => prefixLine(name, row, whole);
   const above = () =>
     [...props.prefix.matchAll(/[^/]*\/|[^/]+$/g)].map(
       (match) => [match[0], props.prefix.slice(0, match.index + match[0].length)] as const,

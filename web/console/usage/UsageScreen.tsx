@@ -1,6 +1,6 @@
 /** What takes the space and the time. */
-import { createMemo, type JSX } from 'solid-js';
-import { Dynamic } from 'solid-js/web';
+import { dynamic, type JSX } from '@solidjs/web';
+import { createMemo } from 'solid-js';
 import { Locks } from '../leases/Locks.js';
 import { Choice } from '../parts/small.js';
 import { go, href, parameter } from '../shell/route.js';
@@ -13,6 +13,7 @@ const NAMES = Object.keys(TABS) as (keyof typeof TABS)[];
 
 export function UsageScreen(): JSX.Element {
   const tab = createMemo(() => NAMES.find((name) => name === parameter('tab')) ?? 'space');
+  const Tab = dynamic(() => TABS[tab()]);
   return (
     <div class="screen narrow">
       <header class="screen-head">
@@ -25,7 +26,7 @@ export function UsageScreen(): JSX.Element {
           onChoose={(name) => go(href('usage', { tab: name }))}
         />
       </header>
-      <Dynamic component={TABS[tab()]} />
+      <Tab />
     </div>
   );
 }

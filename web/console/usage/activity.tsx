@@ -1,5 +1,6 @@
 /** Who writes, who watches, and which leases hold the most keys. */
-import { createSignal, For, type JSX, onCleanup, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, For, onCleanup, Show } from 'solid-js';
 import type { WrittenPrefix } from '../../../src/admin/console/protocol.js';
 import { LeaseButton } from '../leases/LeaseDialog.js';
 import { Choice, Meter, Problem, rangeText, Table } from '../parts/small.js';

@@ -1,5 +1,6 @@
 /** The three steps that free space: compact, defragment, and disarm the alarm. */
-import { createSignal, For, type JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, For, untrack } from 'solid-js';
 import { Confirm } from '../parts/sheet.js';
 import { commandLine } from '../parts/small.js';
 import { call } from '../shell/api.js';
@@ -8,7 +9,7 @@ import { bytes, count, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 
 export function Compact(): JSX.Element {
-  const [revision, setRevision] = createSignal(cluster().revision);
+  const [revision, setRevision] = createSignal(untrack(() => cluster().revision));
   const isValid = () =>
     Number.isSafeInteger(revision()) &&
     revision() > cluster().compactRevision &&
@@ -60,7 +61,7 @@ export function Defragment(): JSX.Element {
       <ul>
         <For each={voters()}>
           {(member) => (
-            <li classList={{ quiet: !member.isAddressable }}>
+            <li class={{ quiet: !member.isAddressable }}>
               {t(member.isAddressable ? 'defragment.member' : 'defragment.elsewhere', {
                 name: safe(member.name),
                 size: bytes(Math.max(0, member.fileBytes! - member.usedBytes!)),

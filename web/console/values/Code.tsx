@@ -1,13 +1,5 @@
-import {
-  createEffect,
-  createMemo,
-  createResource,
-  createSignal,
-  type JSX,
-  on,
-  onCleanup,
-  Show,
-} from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createEffect, createMemo, createSignal, onSettled, Show, untrack } from 'solid-js';
 import { asciiLowerCase } from '../../../src/base/stdx/index.js';
 import { count } from '../texts/format.js';
 import { t } from '../texts/index.js';
@@ -21,17 +13,21 @@ export function Code(
   },
 ): JSX.Element {
   let host!: HTMLDivElement;
-  const [module] = createResource(() => import('./editor.js').catch(() => undefined));
+  const [module, setModule] = createSignal<typeof import('./editor.js')>();
+  import('./editor.js').then(setModule, () => {});
   const [editor, setEditor] = createSignal<Editor>();
   const [edits, setEdits] = createSignal(0);
   // While the text is edited, the editor owns it.
   const content = createMemo(() => (props.onChange === undefined ? props.text : ''));
   const mode = createMemo(() => `${props.view} ${props.isIndented}`);
   createEffect(
-    on([module, content, mode], ([loaded]) => {
-      if (loaded !== undefined)
-        onCleanup(setEditor(loaded.mountEditor(host, props, () => setEdits(edits() + 1))).destroy);
-    }),
+    () => [module(), content(), mode()],
+    ([loaded]) => {
+      if (loaded === undefined) return;
+      const mounted = untrack(() => loaded.mountEditor(host, props, () => setEdits((n) => n + 1)));
+      setEditor(mounted);
+      return mounted.destroy;
+    },
   );
   return (
     <>
@@ -55,30 +51,33 @@ function Find(props: {
   readonly sought: string;
 }): JSX.Element {
   let input!: HTMLInputElement;
-  const [sought, setSought] = createSignal('');
-  const [chosen, setChosen] = createSignal(0);
   const given = createMemo(() => props.sought);
-  createEffect(() => setSought(given()));
-  const places = createMemo(
-    on([sought, () => props.editor, () => props.edits], ([wanted, editor]) => {
-      const found: number[] = [];
-      if (wanted === '' || editor === undefined) return found;
-      const [text, part] = [asciiLowerCase(editor.text()), asciiLowerCase(wanted)];
-      for (let at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length)) found.push(at);
-      return found;
-    }),
-  );
+  const [sought, setSought] = createSignal(() => given());
+  const [chosen, setChosen] = createSignal(0);
+  const places = createMemo(() => {
+    // The editor's text is not reactive, so the count of edits stands for it.
+    void props.edits;
+    const found: number[] = [];
+    if (sought() === '' || props.editor === undefined) return found;
+    const [text, part] = [asciiLowerCase(props.editor.text()), asciiLowerCase(sought())];
+    for (let at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length)) found.push(at);
+    return found;
+  });
   const show = (index: number): void => {
-    setChosen((index + places().length) % places().length || 0);
-    props.editor?.mark(places()[chosen()], sought().length);
+    const place = (index + places().length) % places().length || 0;
+    setChosen(place);
+    props.editor?.mark(places()[place], sought().length);
   };
-  createEffect(on([sought, () => props.editor], () => show(0)));
+  createEffect(
+    () => [sought(), props.editor],
+    () => untrack(() => show(0)),
+  );
   const onKey = (event: KeyboardEvent): void => {
     if (event.key !== 'f' || !(event.ctrlKey || event.metaKey)) return;
     event.preventDefault();
     input.select();
   };
-  createEffect(() => props.host().addEventListener('keydown', onKey));
+  onSettled(() => props.host().addEventListener('keydown', onKey));
   const status = (): string =>
     places().length === 0
       ? t('find.none')
@@ -90,7 +89,7 @@ function Find(props: {
         class="mono"
         aria-label={t('find.label')}
         placeholder={t('find.label')}
-        spellcheck={false}
+        spellcheck="false"
         value={sought()}
         onInput={(event) => setSought(event.currentTarget.value)}
         onKeyDown={(event) => event.key === 'Enter' && show(chosen() + (event.shiftKey ? -1 : 1))}

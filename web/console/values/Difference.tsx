@@ -1,5 +1,6 @@
 /** The lines in which two values differ, with a little context. */
-import { createMemo, createSignal, For, type JSX, onCleanup, onMount, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, createSignal, For, onSettled, Show } from 'solid-js';
 import type { Shown } from '../../../src/admin/console/protocol.js';
 import { Problem } from '../parts/small.js';
 import { call } from '../shell/api.js';
@@ -48,8 +49,10 @@ export function Difference(props: {
   const observer = new IntersectionObserver(
     (entries) => entries.some((each) => each.isIntersecting) && setSeen(true),
   );
-  onMount(() => observer.observe(element));
-  onCleanup(() => observer.disconnect());
+  onSettled(() => {
+    observer.observe(element);
+    return () => observer.disconnect();
+  });
   const compared = load(
     () => (isMasked() || (isCut() && !wasSeen()) ? [] : sides()),
     async (both, signal) => {

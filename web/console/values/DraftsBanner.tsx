@@ -1,5 +1,6 @@
 /** Leads back to the edits that are not saved, from every screen. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import { NewKey } from '../keys/key-dialogs.js';
 import { openSheet } from '../parts/sheet.js';
 import { href, parameter, route } from '../shell/route.js';

@@ -2,7 +2,7 @@
  * Edits that are not saved. They outlive the editor and the session. Only edits of values that are not masked go into the
  * tab's storage and so outlive a reload, because a browser may write that storage to disk.
  */
-import { createEffect, createSignal, on } from 'solid-js';
+import { createEffect, createSignal, untrack } from 'solid-js';
 import type { Entry } from '../../../src/admin/console/protocol.js';
 import { cluster } from '../shell/live.js';
 
@@ -43,8 +43,8 @@ export function keepDraft(draft: Draft): void {
 
 /** Keeps what is typed into the dialog of a new key. The page cannot know whether that key will be masked. */
 export function draftNewKey(typed: () => Pick<Draft, 'key' | 'text' | 'ttl'>): void {
-  createEffect(
-    on(typed, (draft) => (draft.text === '' ? dropDraft() : keepDraft({ ...draft, isSecret: true }))),
+  createEffect(typed, (draft) =>
+    untrack(() => (draft.text === '' ? dropDraft() : keepDraft({ ...draft, isSecret: true }))),
   );
 }
 

@@ -1,5 +1,6 @@
 /** What the editor and its review say about an edit. */
-import { createMemo, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, Show } from 'solid-js';
 import { t } from '../texts/index.js';
 import { kindOf } from './formats.js';
 import { merge } from './layout.js';

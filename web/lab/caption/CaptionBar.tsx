@@ -2,7 +2,8 @@
  * Under the stage: one sentence in letters for the last row, and to its right, always at the same place, the one button
  * that goes on.
  */
-import { createEffect, createMemo, For, type JSX, on, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createEffect, createMemo, For, Show } from 'solid-js';
 import { Icon } from '../controls/ActionButton.js';
 import { t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
@@ -21,13 +22,11 @@ export function CaptionBar(props: {
   let next!: HTMLButtonElement;
   // After a choice the reader goes on with the space bar, and does not choose it again.
   const told = () => story().scenario()?.scenario.id ?? telling().kind;
-  createEffect(
-    on(told, () =>
-      setTimeout(() => {
-        if (document.activeElement !== document.body) next.focus({ preventScroll: true });
-      }),
-    ),
-  );
+  createEffect(told, () => {
+    setTimeout(() => {
+      if (document.activeElement !== document.body) next.focus({ preventScroll: true });
+    });
+  });
   return (
     <section
       class="caption-bar"
@@ -38,9 +37,9 @@ export function CaptionBar(props: {
       data-card={story().machine.lesson?.cards[story().lesson().card]?.id}
       data-phase={story().lesson().phase}
       data-scenario={story().scenario()?.scenario.id}
-      data-broken={story().scenario()?.broken}
-      data-paused={story().scenario()?.paused}
-      data-ended={story().scenario()?.ended ?? story().shared()?.ended}
+      data-broken={story().scenario()?.broken.toString()}
+      data-paused={story().scenario()?.paused.toString()}
+      data-ended={(story().scenario() ?? story().shared())?.ended.toString()}
     >
       <CaptionText telling={telling()} />
       <div class="caption-controls">
@@ -59,8 +58,7 @@ export function CaptionBar(props: {
         <button
           ref={next}
           type="button"
-          class="primary next"
-          classList={{ running: telling().isRunning }}
+          class={['primary next', { running: telling().isRunning }]}
           data-testid="next"
           onClick={() => telling().forward()}
         >
@@ -73,6 +71,10 @@ export function CaptionBar(props: {
 }
 
 function CaptionText(props: { readonly telling: Telling }): JSX.Element {
+  // Every other part of a lesson's caption stood between asterisks; what readers write stays as it is.
+  const caption = createMemo(() => props.telling.caption);
+  const isLesson = createMemo(() => props.telling.kind === 'lesson');
+  const parts = () => (isLesson() ? caption().split('*') : [caption()]);
   return (
     <div class="caption-text" aria-live="polite">
       <Show when={props.telling.topic !== ''}>
@@ -81,12 +83,7 @@ function CaptionText(props: { readonly telling: Telling }): JSX.Element {
         </p>
       </Show>
       <p class="caption" data-testid="caption">
-        {/* Every other part of a lesson's caption stood between asterisks; what readers write stays as it is. */}
-        <For
-          each={props.telling.kind === 'lesson' ? props.telling.caption.split('*') : [props.telling.caption]}
-        >
-          {(part, place) => (place() % 2 === 1 ? <em>{part}</em> : part)}
-        </For>
+        {parts().map((part, place) => (place % 2 === 1 ? <em>{part}</em> : part))}
       </p>
     </div>
   );
@@ -107,7 +104,7 @@ function Side(props: {
         <button
           type="button"
           class="plain"
-          aria-pressed={props.auto.isOn()}
+          aria-pressed={props.auto.isOn() ? 'true' : 'false'}
           data-testid="auto-play"
           onClick={() => props.auto.setOn(!props.auto.isOn())}
         >
@@ -122,7 +119,7 @@ function Side(props: {
       <button
         type="button"
         class="plain"
-        aria-expanded={props.isMoreOpen}
+        aria-expanded={props.isMoreOpen ? 'true' : 'false'}
         data-testid="more"
         onClick={() => props.onMore()}
       >
@@ -140,7 +137,7 @@ function BreakRule(props: { readonly session: Session }): JSX.Element {
     <button
       type="button"
       class="plain"
-      aria-pressed={isBroken()}
+      aria-pressed={isBroken() ? 'true' : 'false'}
       data-testid="scenario-break"
       onClick={() => void story().openScenario(story().scenario()!.scenario, !isBroken())}
     >

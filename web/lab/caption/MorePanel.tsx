@@ -2,7 +2,8 @@
  * The panel that "more" opens. It explains why something happens, names the source, and shows what the reader can do in
  * addition to the lesson. The inspector follows.
  */
-import { type JSX, Match, Show, Switch } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Match, Show, Switch } from 'solid-js';
 import { ScenarioCard } from '../gallery/ScenarioCard.js';
 import { t } from '../i18n/index.js';
 import { Inspector } from '../inspector/Inspector.js';

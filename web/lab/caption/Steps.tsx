@@ -1,5 +1,6 @@
 /** The guided steps by number; the present one has its name. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import { LESSON_IDS } from '../lessons/courses.js';
 import { storyOf } from '../lessons/story.js';

@@ -1,5 +1,5 @@
 /** Presses the key by itself, when a caption has been up for as long as it takes to read. */
-import { type Accessor, createEffect, createSignal, onCleanup, type Setter } from 'solid-js';
+import { type Accessor, createEffect, createSignal, type Setter } from 'solid-js';
 import type { Story } from '../lessons/story.js';
 import type { Telling } from './telling.js';
 
@@ -30,17 +30,22 @@ export function createAutoPlay(story: Story, telling: Accessor<Telling>): AutoPl
   const [isOn, setOn] = createSignal(false);
   let shownAt = 0;
   let shown = '';
-  createEffect(() => {
-    const { kind, caption, isRunning, forward } = telling();
-    if (caption !== shown) {
-      shown = caption;
-      shownAt = performance.now();
-    }
-    const { phase } = story.lesson();
-    if (!isOn() || kind !== 'lesson' || isRunning || phase === 'loading') return;
-    const read = readingMs(caption) - (performance.now() - shownAt);
-    const timer = setTimeout(forward, Math.max(LOOK_MS, read) / story.pace());
-    onCleanup(() => clearTimeout(timer));
-  });
+  createEffect(
+    () => {
+      const { kind, caption, isRunning, forward } = telling();
+      const isDue = isOn() && kind === 'lesson' && !isRunning && story.lesson().phase !== 'loading';
+      return { caption, forward, isDue, pace: story.pace() };
+    },
+    ({ caption, forward, isDue, pace }) => {
+      if (caption !== shown) {
+        shown = caption;
+        shownAt = performance.now();
+      }
+      if (!isDue) return;
+      const read = readingMs(caption) - (performance.now() - shownAt);
+      const timer = setTimeout(forward, Math.max(LOOK_MS, read) / pace);
+      return () => clearTimeout(timer);
+    },
+  );
   return { isOn, setOn };
 }

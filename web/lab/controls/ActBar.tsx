@@ -1,5 +1,6 @@
 /** A client at hand: what to put, delete or read, and through which member; and what concerns the whole cluster. */
-import { createEffect, createSignal, For, type JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createEffect, createSignal, For } from 'solid-js';
 import type { LabAction } from '../../../src/simulation/lab/index.js';
 import { type TextKey, t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
@@ -14,9 +15,12 @@ export function ActBar(props: { readonly session: Session }): JSX.Element {
   const members = () => props.session.view().members.filter((member) => member.state !== 'absent');
   const via = () => chosen() || serving(members());
   // A member that was chosen and is gone in another run is chosen no more.
-  createEffect(() => {
-    if (chosen() !== 0 && !members().some((member) => member.id === chosen())) setChosen(0);
-  });
+  createEffect(
+    () => chosen() !== 0 && !members().some((member) => member.id === chosen()),
+    (isGone) => {
+      if (isGone) setChosen(0);
+    },
+  );
   const { session } = props;
   const put = () => {
     session.act({ kind: 'put', via: via(), key: key(), value: value() });

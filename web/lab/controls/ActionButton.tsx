@@ -1,5 +1,6 @@
 /** A button that does something to the run; `data-action` is its name for tests. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import { type TextKey, t } from '../i18n/index.js';
 
 export function ActionButton(props: {
@@ -14,7 +15,7 @@ export function ActionButton(props: {
   return (
     <button
       type="button"
-      classList={{ primary: props.primary === true }}
+      class={{ primary: props.primary === true }}
       aria-label={props.icon === undefined ? undefined : t(props.text)}
       title={props.icon === undefined ? undefined : t(props.text)}
       data-action={props.name}
@@ -32,7 +33,7 @@ export function ActionButton(props: {
 /** `isOpen`: a line, and no filled shape. */
 export function Icon(props: { readonly path: string; readonly isOpen?: boolean }): JSX.Element {
   return (
-    <svg class="icon" classList={{ open: props.isOpen === true }} viewBox="0 0 16 16" aria-hidden="true">
+    <svg class={['icon', { open: props.isOpen === true }]} viewBox="0 0 16 16" aria-hidden="true">
       <path d={props.path} />
     </svg>
   );

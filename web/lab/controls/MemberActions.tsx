@@ -1,5 +1,6 @@
 /** Actions on a member, as far as its state allows them. */
-import { For, type JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For } from 'solid-js';
 import type { LabAction, MemberView } from '../../../src/simulation/lab/index.js';
 import { type TextKey, t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';

@@ -1,5 +1,5 @@
 /** Lets time go on, or stop. */
-import type { JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { Icon } from './ActionButton.js';

@@ -1,5 +1,6 @@
 /** Where the run is shown, over the marks of what happened. */
-import { createEffect, createMemo, For, type JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createEffect, createMemo, For } from 'solid-js';
 import type { LabMark } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
@@ -41,10 +42,13 @@ export function Scrubber(props: { readonly session: Session }): JSX.Element {
     return [...gravest].map(([place, mark]) => ({ place: place / MARK_PLACES, kind: mark.kind }));
   });
   // In this order: a value above the old end would be cut to it.
-  createEffect(() => {
-    slider.max = String(Math.max(end(), session.view().event));
-    slider.value = String(session.view().event);
-  });
+  createEffect(
+    () => [end(), session.view().event],
+    ([last, event]) => {
+      slider.max = String(Math.max(last, event));
+      slider.value = String(event);
+    },
+  );
   return (
     <div class="scrubber">
       <svg class="scrubber-marks" viewBox="0 0 1000 10" preserveAspectRatio="none" aria-hidden="true">

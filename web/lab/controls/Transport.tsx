@@ -1,5 +1,6 @@
 /** Play, pause, step, speed, the scrubber with its marks, and the branches. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import { type Session, SPEEDS } from '../session/session.js';
 import { ActionButton } from './ActionButton.js';

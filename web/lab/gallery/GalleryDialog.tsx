@@ -1,5 +1,6 @@
 /** All scenarios, each with what happens in it and a link of its own. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import { Dialog } from '../../kit/Dialog.js';
 import { t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';

@@ -1,5 +1,6 @@
 /** A scenario at its decisive moment, drawn with the signs of the stage: members and links on the left, logs on the right. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import { MemberBody } from '../../kit/MemberBody.js';
 import { CROWN, MEMBER_RADIUS } from '../../kit/member-shape.js';
 import { between, type Point } from '../stage/geometry.js';
@@ -71,8 +72,7 @@ function Link(props: { readonly sketch: Sketch; readonly a: Member; readonly b: 
   return (
     <>
       <line
-        class="sketch-link"
-        classList={{ cut: isCut(a, b) || isCut(b, a) }}
+        class={['sketch-link', { cut: isCut(a, b) || isCut(b, a) }]}
         x1={a.x}
         y1={a.y}
         x2={b.x}

@@ -1,5 +1,6 @@
 /** The scenario on the stage: what happens, and the switch that breaks its rule. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import type { OpenScenario, Story } from '../lessons/story.js';
 import type { Session } from '../session/session.js';

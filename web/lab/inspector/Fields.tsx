@@ -1,5 +1,6 @@
 /** A list of names and values. Rows are kept by their place, because a playing run changes the values at every event. */
-import { Index, type JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For } from 'solid-js';
 
 export interface Field {
   readonly name: string;
@@ -9,14 +10,14 @@ export interface Field {
 export function Fields(props: { readonly fields: readonly Field[] }): JSX.Element {
   return (
     <dl class="fields">
-      <Index each={props.fields}>
+      <For each={props.fields} keyed={false}>
         {(field) => (
           <>
             <dt>{field().name}</dt>
             <dd>{field().value}</dd>
           </>
         )}
-      </Index>
+      </For>
     </dl>
   );
 }

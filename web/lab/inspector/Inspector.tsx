@@ -1,5 +1,6 @@
 /** The selection in words and numbers; without one, the requests of clients so far. */
-import { createMemo, type JSX, Match, Show, Switch } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, Match, Show, Switch } from 'solid-js';
 import type { MessageView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Selection } from '../session/selection.js';

@@ -1,5 +1,5 @@
 /** A link: what passes through it, and how to cut it, one way or both. */
-import type { JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { linkCut, linkText } from '../stage/link-look.js';

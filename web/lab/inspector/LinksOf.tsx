@@ -1,5 +1,6 @@
 /** The links of a member as buttons: lines are hard to click, and out of reach for the keyboard. */
-import { For, type JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
@@ -20,7 +21,7 @@ export function LinksOf(props: { readonly session: Session; readonly member: Mem
           {(other) => (
             <button
               type="button"
-              aria-pressed={cutTo(other)}
+              aria-pressed={cutTo(other) ? 'true' : 'false'}
               aria-label={`${t('inspect.link', { from: props.member.id, to: other })}: ${cutTo(other) ? t('act.heal-link') : t('act.cut')}`}
               data-action="toggle-link"
               data-testid="toggle-link"

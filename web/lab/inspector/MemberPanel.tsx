@@ -1,5 +1,6 @@
 /** All that a member knows, and what can be done to it. */
-import { For, Index, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { MemberActions } from '../controls/MemberActions.js';
 import { t } from '../i18n/index.js';
@@ -85,7 +86,7 @@ function ProgressTable(props: { readonly member: MemberView }): JSX.Element {
         </tr>
       </thead>
       <tbody>
-        <Index each={props.member.progress}>
+        <For each={props.member.progress} keyed={false}>
           {(one) => (
             <tr
               data-testid="progress"
@@ -102,7 +103,7 @@ function ProgressTable(props: { readonly member: MemberView }): JSX.Element {
               </td>
             </tr>
           )}
-        </Index>
+        </For>
       </tbody>
     </table>
   );

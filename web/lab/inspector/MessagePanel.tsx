@@ -1,5 +1,6 @@
 /** A message: every field, why it was sent, and where that is written. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import type { MessageView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';

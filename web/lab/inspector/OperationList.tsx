@@ -1,5 +1,6 @@
 /** The newest requests of clients, each a button to its path. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { operationText } from './operation-text.js';
@@ -23,7 +24,7 @@ export function OperationList(props: { readonly session: Session }): JSX.Element
                   data-operation={operation.id}
                   data-kind={operation.kind}
                   data-status={operation.status}
-                  data-stale={operation.stale}
+                  data-stale={String(operation.stale)}
                   data-result={operation.result}
                   onClick={() => props.session.select({ kind: 'operation', id: operation.id })}
                 >

@@ -1,5 +1,6 @@
 /** A client's request: the way it goes, ticked off step by step. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import type { OperationView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
@@ -17,10 +18,10 @@ export function OperationPanel(props: {
         <For each={props.operation.steps}>
           {(step) => (
             <li
-              classList={{ done: step.ms !== undefined }}
+              class={{ done: step.ms !== undefined }}
               data-testid="operation-step"
               data-step={step.step}
-              data-done={step.ms !== undefined}
+              data-done={String(step.ms !== undefined)}
             >
               <svg class="path-tick" viewBox="0 0 12 12" aria-hidden="true">
                 <circle cx="6" cy="6" r="5" />

@@ -1,5 +1,6 @@
 /** The panel next to the open laboratory. It shows the pending lesson or the scenario, and the list of steps. */
-import { For, type JSX, Match, Switch } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Match, Switch } from 'solid-js';
 import { ScenarioCard } from '../gallery/ScenarioCard.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
@@ -39,8 +40,7 @@ export function StoryPanel(props: { readonly session: Session }): JSX.Element {
               <li>
                 <button
                   type="button"
-                  class="plain"
-                  classList={{ current: current() === id }}
+                  class={['plain', { current: current() === id }]}
                   aria-current={current() === id ? 'step' : undefined}
                   data-testid={`open-${id}`}
                   onClick={() => void story().startLesson(id)}

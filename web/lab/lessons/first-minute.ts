@@ -2,7 +2,7 @@
  * A newcomer's first view: a cluster that has its leader and is beating, and one thing to do to it. The page's text
  * follows from the run.
  */
-import { type Accessor, createSignal, type Setter } from 'solid-js';
+import { type Accessor, createSignal, flush, type Setter } from 'solid-js';
 import { type LabScript, type LabView, labScript } from '../../../src/simulation/lab/index.js';
 import type { Session } from '../session/session.js';
 import { candidateOf, leaderOf } from './observe.js';
@@ -80,5 +80,7 @@ export class FirstMinute {
   #become(phase: FirstMinutePhase): void {
     this.#setPhase(phase);
     this.#session.setSpeed(SPEEDS[phase]);
+    // The next event of the same frame reads both.
+    flush();
   }
 }

@@ -2,7 +2,7 @@
  * The page's story: the first minute, a lesson, a scenario of the gallery, a shared run, or nothing in particular.
  * Meanwhile the stage has the page to itself; the laboratory with all its panels opens on demand. One for each session.
  */
-import { type Accessor, batch, createSignal, type Setter } from 'solid-js';
+import { type Accessor, createSignal, type Setter } from 'solid-js';
 import type { RunEnd } from '../../../src/simulation/lab/index.js';
 import type { Scenario } from '../gallery/scenario.js';
 import { placeOf as placeIn } from '../session/places.js';
@@ -101,22 +101,18 @@ export class Story {
   }
 
   async startLesson(lesson: string): Promise<void> {
-    batch(() => {
-      this.leave();
-      this.#setLabOpen(false);
-    });
+    this.leave();
+    this.#setLabOpen(false);
     await this.machine.start(lesson);
   }
 
   /** All panels; a lesson waits meanwhile. */
   openLab(): void {
-    batch(() => {
-      this.machine.freePlay();
-      this.firstMinute.leave();
-      this.#setShared(null);
-      this.#session.setPauseWhen(null);
-      this.#setLabOpen(true);
-    });
+    this.machine.freePlay();
+    this.firstMinute.leave();
+    this.#setShared(null);
+    this.#session.setPauseWhen(null);
+    this.#setLabOpen(true);
   }
 
   /** From free play back to the lesson. */

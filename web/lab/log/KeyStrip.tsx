@@ -1,15 +1,6 @@
 /** The keys and values of a member, the newest first. A button counts those that do not fit, and opens the full list. */
-import {
-  createEffect,
-  createMemo,
-  createSignal,
-  For,
-  type JSX,
-  on,
-  onCleanup,
-  onMount,
-  Show,
-} from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createEffect, createMemo, createSignal, For, onSettled, Show } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 
@@ -22,12 +13,12 @@ export function KeyStrip(props: { readonly member: MemberView; readonly onMore: 
     const keys = [...strip.querySelectorAll<HTMLElement>('.key-value')];
     setShownCount(keys.filter((key) => key.offsetTop + key.offsetHeight <= strip.clientHeight).length);
   };
-  createEffect(on(newest, measure));
-  onMount(() => {
+  createEffect(newest, measure);
+  onSettled(() => {
     // The button narrows the strip, which must not happen inside the observer's own callback.
     const observer = new ResizeObserver(() => requestAnimationFrame(measure));
     observer.observe(strip);
-    onCleanup(() => observer.disconnect());
+    return () => observer.disconnect();
   });
   const hidden = () => newest().slice(shownCount());
   const hiddenText = () => {
@@ -35,7 +26,7 @@ export function KeyStrip(props: { readonly member: MemberView; readonly onMore: 
     return t('log.more-keys', { count: keys.length, keys: keys.join(', ') });
   };
   return (
-    <div class="store" classList={{ few: pairs().length <= 2 }}>
+    <div class={['store', { few: pairs().length <= 2 }]}>
       <div class="key-strip" ref={strip}>
         <Show when={props.member.state === 'down'}>
           <span class="quiet">{t('log.store-down')}</span>
@@ -43,8 +34,7 @@ export function KeyStrip(props: { readonly member: MemberView; readonly onMore: 
         <For each={newest()}>
           {(pair, place) => (
             <span
-              class="key-value"
-              classList={{ 'left-out': place() >= shownCount() }}
+              class={['key-value', { 'left-out': place() >= shownCount() }]}
               title={`${pair.key} = ${pair.value}, ${t('log.revision', { revision: pair.modRevision })}`}
               data-testid="key-value"
               data-member={props.member.id}

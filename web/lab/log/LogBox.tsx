@@ -1,7 +1,7 @@
 /** One entry of one member, or all that set the cluster up: dashed, solid or filled, by what the member knows of it. */
-import { createMemo, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, Show } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { classes } from '../../kit/classes.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { termClass } from '../theme/term-style.js';
@@ -26,15 +26,13 @@ export function LogBox(props: {
       const entry = entryAt(props.member, Math.min(to, Math.max(from, props.member.lastIndex)));
       return entry === undefined ? undefined : boxOf(props.member, entry, props.leader);
     },
-    undefined,
     { equals: sameBox },
   );
   const isHere = (index: number | undefined) =>
     index !== undefined && index > 0 && index >= props.column.from && index <= props.column.to;
   return (
     <span
-      class="log-cell"
-      classList={{ 'read-index': isHere(props.readIndex) }}
+      class={['log-cell', { 'read-index': isHere(props.readIndex) }]}
       style={{ '--letters': props.column.letters }}
     >
       <Show when={box()}>
@@ -83,11 +81,14 @@ function BoxButton(props: {
   return (
     <button
       type="button"
-      class={classes(`log-box box-${props.box.style} ${termClass(entry().term)}`, {
-        struck: props.box.struck,
-        'in-memory': !props.box.durable && props.box.style === 'dashed',
-        write: isWrite(entry()),
-      })}
+      class={[
+        `log-box box-${props.box.style} ${termClass(entry().term)}`,
+        {
+          struck: props.box.struck,
+          'in-memory': !props.box.durable && props.box.style === 'dashed',
+          write: isWrite(entry()),
+        },
+      ]}
       tabindex="-1"
       title={text()}
       aria-label={text()}
@@ -98,8 +99,8 @@ function BoxButton(props: {
       data-kind={isSetup() ? 'setup' : entry().kind}
       data-summary={entry().summary}
       data-box={props.box.style}
-      data-durable={props.box.durable}
-      data-struck={props.box.struck}
+      data-durable={String(props.box.durable)}
+      data-struck={String(props.box.struck)}
       onClick={() => {
         const { operation } = props.box.entry;
         props.session.select(

@@ -2,9 +2,9 @@
  * The logs of all members, index under index. The columns follow the newest entry unless the reader went back; the marks
  * below a row are what the present leader knows of that member (match) and sends it next.
  */
-import { createMemo, createSignal, Index, type JSX, onCleanup, onMount, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, createSignal, For, onSettled, Show } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { classes } from '../../kit/classes.js';
 import { t } from '../i18n/index.js';
 import { holdsDurably } from '../lessons/observe.js';
 import { ReadSteps } from '../read/ReadSteps.js';
@@ -35,26 +35,24 @@ export function LogGrid(props: { readonly session: Session }): JSX.Element {
   const [room, setRoom] = createSignal(40);
   /** Columns behind the last one shown, if the reader went back; null follows the newest entry. */
   const [pinned, setPinned] = createSignal<number | null>(null);
-  onMount(() => {
+  onSettled(() => {
     const observer = new ResizeObserver(() => {
       const letter = Number.parseFloat(getComputedStyle(track).fontSize) * LETTER_EM;
       setRoom(track.clientWidth / letter);
     });
     observer.observe(track);
-    onCleanup(() => observer.disconnect());
+    return () => observer.disconnect();
   });
   const members = () => props.session.view().members;
   const standing = createMemo(() => members().filter((member) => member.state !== 'absent'));
-  const all = createMemo(() => columnsOf(members()), [] as readonly Column[], { equals: sameColumns });
+  const all = createMemo(() => columnsOf(members()), { equals: sameColumns });
   const widthOf = ({ letters }: Column) => letters + FRAME_LETTERS;
   const end = () => {
     const entry = props.session.pointedEntry();
     const followed = entry === 0 ? all().length : endShowing(all(), entry, room(), widthOf);
     return Math.min(pinned() ?? followed, all().length);
   };
-  const columns = createMemo(() => fitting(all(), end(), room(), widthOf), [] as readonly Column[], {
-    equals: sameColumns,
-  });
+  const columns = createMemo(() => fitting(all(), end(), room(), widthOf), { equals: sameColumns });
   const leader = createMemo(() => presentLeader(members()));
   const isAtStart = () => columns()[0]?.from === 1 || all().length === 0;
   const move = (by: number) => {
@@ -66,9 +64,9 @@ export function LogGrid(props: { readonly session: Session }): JSX.Element {
       <div class="log-head">
         <h2>{t('page.logs')}</h2>
         <div class="log-indexes" ref={track} aria-hidden="true">
-          <Index each={columns()}>
+          <For each={columns()} keyed={false}>
             {(column) => <ColumnHead session={props.session} column={column()} leader={leader()} />}
-          </Index>
+          </For>
         </div>
         <div class="log-moves">
           <span class="log-store">{t('log.store')}</span>
@@ -78,11 +76,11 @@ export function LogGrid(props: { readonly session: Session }): JSX.Element {
           </Show>
         </div>
       </div>
-      <Index each={standing()}>
+      <For each={standing()} keyed={false}>
         {(member) => (
           <LogRow session={props.session} member={member()} columns={columns()} leader={leader()} />
         )}
-      </Index>
+      </For>
       <ReadSteps session={props.session} />
     </section>
   );
@@ -110,8 +108,7 @@ function ColumnHead(props: {
   });
   return (
     <span
-      class="log-index"
-      classList={{ noted: note() !== undefined }}
+      class={['log-index', { noted: note() !== undefined }]}
       style={{ '--letters': props.column.letters }}
     >
       {note() ?? (props.column.to > props.column.from ? t('log.setup') : props.column.to)}
@@ -150,10 +147,13 @@ function LogRow(props: {
   const isDown = () => stateOf(props.member) === 'down';
   return (
     <div
-      class={classes(`log-row state-${stateOf(props.member)}`, {
-        leads: props.leader?.id === props.member.id,
-        selected: props.session.isHighlit(props.member.id),
-      })}
+      class={[
+        `log-row state-${stateOf(props.member)}`,
+        {
+          leads: props.leader?.id === props.member.id,
+          selected: props.session.isHighlit(props.member.id),
+        },
+      ]}
       data-testid="log-row"
       data-member={props.member.id}
     >
@@ -167,7 +167,7 @@ function LogRow(props: {
         <span class="log-member-role">{isDown() ? t('log.disk') : t(`role.${roleOf(props.member)}`)}</span>
       </button>
       <div class="log-boxes">
-        <Index each={props.columns}>
+        <For each={props.columns} keyed={false}>
           {(column) => (
             <LogBox
               session={props.session}
@@ -179,7 +179,7 @@ function LogRow(props: {
               readIndex={readIndex()}
             />
           )}
-        </Index>
+        </For>
         <Show when={props.member.firstIndex > 1 && (props.columns[0]?.from ?? 1) < props.member.firstIndex}>
           <span class="log-compacted small quiet">
             {t('log.compacted', { index: props.member.firstIndex - 1 })}

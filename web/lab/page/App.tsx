@@ -2,8 +2,8 @@
  * The one screen. During a story the stage and the logs have it to themselves, with one sentence under them; the open
  * laboratory has all panels. On a phone inspector and time are sheets.
  */
-import { createEffect, createSignal, type JSX, Match, onCleanup, onMount, Show, Switch } from 'solid-js';
-import { classes } from '../../kit/classes.js';
+import type { JSX } from '@solidjs/web';
+import { createEffect, createSignal, Match, onSettled, Show, Switch } from 'solid-js';
 import { CaptionBar } from '../caption/CaptionBar.js';
 import { MorePanel } from '../caption/MorePanel.js';
 import { ActBar } from '../controls/ActBar.js';
@@ -42,26 +42,31 @@ export function App(props: { readonly session: Session; readonly isEmbedded: boo
   // On a low screen the stage comes first.
   const [isTimeOpen, setTimeOpen] = createSignal(innerWidth <= NARROW || innerHeight >= LOW);
   const isLab = () => story.isLabOpen() && !props.isEmbedded;
-  onMount(() => onCleanup(followKeys(session, () => setSheet('help'))));
+  onSettled(() => followKeys(session, () => setSheet('help')));
   keepAddress(story);
-  createEffect(() => {
-    document.documentElement.lang = language();
-    document.title = t('page.title');
-  });
+  followLanguage();
+  const open = (chosen: Sheet): void => {
+    // A link is made of the moment that is shown.
+    if (chosen === 'share') session.pause();
+    setSheet(chosen);
+  };
   const look = () => (isLab() ? setDrawer('inspector') : props.isEmbedded || setMoreOpen(true));
   return (
     <div
-      class={classes('page', {
-        laboratory: isLab(),
-        telling: !isLab() && !props.isEmbedded,
-        embedded: props.isEmbedded,
-        'more-open': isMoreOpen() && !isLab(),
-        'time-closed': !isTimeOpen(),
-      })}
+      class={[
+        'page',
+        {
+          laboratory: isLab(),
+          telling: !isLab() && !props.isEmbedded,
+          embedded: props.isEmbedded,
+          'more-open': isMoreOpen() && !isLab(),
+          'time-closed': !isTimeOpen(),
+        },
+      ]}
       data-drawer={drawer() ?? 'none'}
     >
       <Show when={!props.isEmbedded}>
-        <TopBar session={session} onOpen={setSheet} />
+        <TopBar session={session} onOpen={open} />
       </Show>
       <Show when={isLab()}>
         <aside class="story-place" aria-label={t('page.story')}>
@@ -95,6 +100,16 @@ export function App(props: { readonly session: Session; readonly isEmbedded: boo
       <RecordingMark />
       <OpenSheet session={session} sheet={sheet()} onClose={() => setSheet(null)} />
     </div>
+  );
+}
+
+function followLanguage(): void {
+  createEffect(
+    () => [language(), t('page.title')],
+    ([lang, title]) => {
+      document.documentElement.lang = lang;
+      document.title = title;
+    },
   );
 }
 
@@ -132,9 +147,10 @@ function StagePlace(props: {
 }): JSX.Element {
   const { session } = props;
   return (
+    // biome-ignore lint/a11y/useKeyWithClickEvents: it only follows the clicks on the controls inside.
     <main
       class="stage-place"
-      on:click={(event) => {
+      onClick={(event) => {
         if (event.target instanceof Element && event.target.closest(LOOKED_AT) !== null) props.onLook();
       }}
     >

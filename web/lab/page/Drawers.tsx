@@ -1,5 +1,6 @@
 /** The place of time, and on a narrow page what opens the sheets. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import { PlayButton } from '../controls/PlayButton.js';
 import { Transport } from '../controls/Transport.js';
 import { t } from '../i18n/index.js';
@@ -21,7 +22,7 @@ export function TimePlace(props: {
         <button
           type="button"
           class="plain fold-time"
-          aria-expanded={props.open}
+          aria-expanded={props.open ? 'true' : 'false'}
           aria-label={`${t('page.time')}: ${t(props.open ? 'page.hide' : 'page.show')}`}
           onClick={() => props.onToggle()}
         >
@@ -46,7 +47,7 @@ export function Drawers(props: {
       <PlayButton session={props.session} testId="drawer-play" />
       <button
         type="button"
-        aria-pressed={props.open === 'inspector'}
+        aria-pressed={props.open === 'inspector' ? 'true' : 'false'}
         data-testid="drawer-inspector"
         onClick={() => toggle('inspector')}
       >
@@ -54,7 +55,7 @@ export function Drawers(props: {
       </button>
       <button
         type="button"
-        aria-pressed={props.open === 'time'}
+        aria-pressed={props.open === 'time' ? 'true' : 'false'}
         data-testid="drawer-time"
         onClick={() => toggle('time')}
       >

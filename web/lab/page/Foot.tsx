@@ -1,5 +1,6 @@
 /** The proof that this is a run of the server's code and can be had again: seed, event, hash. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 

@@ -1,5 +1,6 @@
 /** The meaning of keys and signs. */
-import { For, type JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For } from 'solid-js';
 import { Dialog } from '../../kit/Dialog.js';
 import { type TextKey, t } from '../i18n/index.js';
 import { Sign, type SignName } from './Sign.js';

@@ -1,5 +1,6 @@
 /** A cluster from a seed: how many members, with which options, and which rules are switched off. */
-import { For, type JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, untrack } from 'solid-js';
 import {
   DEFAULT_LAB_OPTIONS,
   type LabOptions,
@@ -39,7 +40,9 @@ const SIZE_USUAL = 5;
 export function NewDialog(props: { readonly session: Session; readonly onClose: () => void }): JSX.Element {
   // A replayed simulation is no script of the Lab's: begin with a cluster of the usual size.
   const { session } = props;
-  const current = session.run().canAct ? session.script() : labScript(session.origin().seed, SIZE_USUAL);
+  const current = untrack(() =>
+    session.run().canAct ? session.script() : labScript(session.origin().seed, SIZE_USUAL),
+  );
   const start = (event: SubmitEvent & { readonly currentTarget: HTMLFormElement }) => {
     event.preventDefault();
     storyOf(props.session).leave();

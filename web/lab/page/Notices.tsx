@@ -1,5 +1,6 @@
 /** Notices above the stage: a broken rule, a refused action, a link that cannot be opened, work under way. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';

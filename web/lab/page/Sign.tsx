@@ -1,5 +1,6 @@
 /** The signs of the help sheet, drawn with the classes of the page itself, so that they cannot differ. */
-import { type JSX, Match, Show, Switch } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Match, Show, Switch } from 'solid-js';
 import { CROWN } from '../../kit/member-shape.js';
 
 export type SignName =

@@ -1,5 +1,6 @@
 /** Name, the guided steps, what else there is, language and colours. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import { Mark, Settings } from '../../kit/Settings.js';
 import { Steps } from '../caption/Steps.js';
 import { t } from '../i18n/index.js';
@@ -40,7 +41,7 @@ export function TopBar(props: {
       <button
         type="button"
         class="plain"
-        aria-pressed={story().isLabOpen()}
+        aria-pressed={story().isLabOpen() ? 'true' : 'false'}
         data-testid="open-lab"
         onClick={() => story().openLab()}
       >

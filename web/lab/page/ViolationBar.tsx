@@ -1,5 +1,6 @@
 /** Red across the stage once a rule is broken: the rule, the members, the lost write, and a way to the event before. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import type { EntryView, LabView, ViolationView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import { entryAt } from '../log/box.js';

@@ -1,5 +1,6 @@
 /** The round of heartbeats that confirms a read: a line from the leader to each voter, with a tick once it has responded. */
-import { createMemo, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, For, Show } from 'solid-js';
 import type { Session } from '../session/session.js';
 import { between, type Point } from '../stage/geometry.js';
 import { shownRead } from './shown-read.js';
@@ -21,7 +22,7 @@ export function ReadRound(props: {
         const mark = () => between(from(), to(), 0.72);
         const isConfirmed = () => round()?.confirmed.includes(id) === true;
         return (
-          <g class="read-round" data-testid="read-round-link" data-confirmed={isConfirmed()}>
+          <g class="read-round" data-testid="read-round-link" data-confirmed={String(isConfirmed())}>
             <line x1={from().x} y1={from().y} x2={to().x} y2={to().y} />
             <Show when={isConfirmed()}>
               <g transform={`translate(${mark().x} ${mark().y})`}>

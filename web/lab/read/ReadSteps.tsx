@@ -1,5 +1,6 @@
 /** The three steps of a linearizable read, each with its present numbers. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import type { ReadState } from './read-state.js';

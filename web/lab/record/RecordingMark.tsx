@@ -1,5 +1,6 @@
 /** Says that a video is being recorded, and ends it. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import { isRecording, stopRecording } from './recording.js';
 

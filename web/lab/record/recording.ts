@@ -1,5 +1,5 @@
 /** The stage, the logs and the caption as a video: painted on a canvas frame by frame, and recorded by the browser. */
-import { createSignal } from 'solid-js';
+import { createSignal, flush } from 'solid-js';
 import { Painter } from './painter.js';
 
 const FRAMES_A_SECOND = 25;
@@ -32,7 +32,8 @@ export function startRecording(): void {
   const parts: Blob[] = [];
   recorder.addEventListener('dataavailable', ({ data }) => parts.push(data));
   recorder.addEventListener('stop', () => save(new Blob(parts, { type: 'video/webm' })));
-  setRecording({ recorder, painter });
+  // The first picture is painted right away, without the dialog that began the recording.
+  flush(() => setRecording({ recorder, painter }));
   const paint = (): void => {
     if (recording()?.painter !== painter) return;
     painter.paint();

@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
+import { registerHooks } from 'node:module';
 import { test } from 'node:test';
 import { labScript } from '../../../src/simulation/lab/index.js';
-import { Session } from './session.js';
+import type { Session as SessionType } from './session.js';
+
+// Node.js would get Solid's server build, in which a write is visible without a flush.
+registerHooks({
+  resolve: (name, context, next) =>
+    next(name, name === 'solid-js' ? { ...context, conditions: ['browser'] } : context),
+});
+const { Session } = await import('./session.js');
 
 const SEED = 11;
 
@@ -14,7 +22,7 @@ function giveFrames(): void {
   Object.assign(globalThis, { requestAnimationFrame: frames });
 }
 
-async function withLeader(): Promise<Session> {
+async function withLeader(): Promise<SessionType> {
   const session = await Session.create(labScript(SEED, 3));
   await session.load(labScript(SEED, 3), { untilMs: 5_000 });
   assert.equal(session.view().members.filter((member) => member.role === 'leader').length, 1, `seed ${SEED}`);

@@ -5,8 +5,11 @@
  *
  * The place is an event and a simulated time: messages and timers move between events, so the time may be behind the
  * event's own, up to the next one.
+ *
+ * The player and the lessons read the run, the place and `playing` right after they change them, so these writes are
+ * flushed at once. No component body or effect may therefore move, start or pause the run.
  */
-import { type Accessor, batch, createSignal, type Setter } from 'solid-js';
+import { type Accessor, createSignal, flush, type Setter } from 'solid-js';
 import {
   type LabAction,
   LabRun,
@@ -168,6 +171,7 @@ export class Session {
   play(): void {
     if (this.playing()) return;
     this.#setPlaying(true);
+    flush();
     this.#player.start();
   }
 
@@ -179,6 +183,7 @@ export class Session {
   pause(): void {
     this.#setPlaying(false);
     this.#setGrown(this.run().eventCount);
+    flush();
   }
 
   togglePlaying(): void {
@@ -223,16 +228,13 @@ export class Session {
   }
 
   #begin(run: ViewableRun, origin: Origin, now: number): void {
-    batch(() => {
-      this.#setOrigin(origin);
-      this.#setBranches([{ number: 1, run, fromEvent: 0 }]);
-      this.#setSelection(null);
-      this.#setHighlit([]);
-      this.#setChapter(null);
-      this.pointAt(0);
-      this.#setRun(run);
-      this.#show(run.view(), now);
-    });
+    this.#setOrigin(origin);
+    this.#setBranches([{ number: 1, run, fromEvent: 0 }]);
+    this.#setSelection(null);
+    this.#setHighlit([]);
+    this.#setChapter(null);
+    this.pointAt(0);
+    this.#show(run.view(), now, run);
   }
 
   /** Acts on the cluster at the time shown. In the past that begins a branch. */
@@ -332,30 +334,25 @@ export class Session {
   showBranch(number: number): void {
     const branch = this.branches().find((candidate) => candidate.number === number);
     if (branch === undefined) return;
-    batch(() => {
-      this.#setRun(branch.run);
-      this.#show(branch.run.view(), branch.run.view().timeMs);
-    });
+    this.#show(branch.run.view(), branch.run.view().timeMs, branch.run);
   }
 
   #addBranch(run: ViewableRun, fromEvent: number): void {
-    batch(() => {
-      const branches = this.branches();
-      this.#setBranches([...branches, { number: branches.length + 1, run, fromEvent }]);
-      this.#setRun(run);
-    });
+    this.#setBranches((branches) => [...branches, { number: branches.length + 1, run, fromEvent }]);
+    this.#setRun(run);
+    flush();
   }
 
-  #show(view: LabView, now: number): void {
-    batch(() => {
-      this.#setView(view);
-      this.#setNow(now);
-      const time = performance.now();
-      if (!this.playing() || time - this.#grownAt > GROWN_EVERY_MS) {
-        this.#grownAt = time;
-        this.#setGrown(this.run().eventCount);
-      }
-    });
+  #show(view: LabView, now: number, run = this.run()): void {
+    this.#setRun(run);
+    this.#setView(view);
+    this.#setNow(now);
+    const time = performance.now();
+    if (!this.playing() || time - this.#grownAt > GROWN_EVERY_MS) {
+      this.#grownAt = time;
+      this.#setGrown(run.eventCount);
+    }
+    flush();
   }
 
   /** Runs what changes a run when all that was asked before is done; what the engine refuses becomes `error`. */

@@ -1,5 +1,6 @@
 /** A text field with a button that copies it. If the browser does not allow that, the reader can copy the text by hand. */
-import { createSignal, type JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal } from 'solid-js';
 import { t } from '../i18n/index.js';
 
 const COPIED_MS = 3000;
@@ -28,7 +29,7 @@ export function CopyField(props: {
         <input
           ref={field}
           type="text"
-          readOnly
+          readonly
           value={props.text}
           data-testid={props.testId}
           onFocus={(event) => event.currentTarget.select()}

@@ -1,5 +1,6 @@
 /** Things to take away: a link with a title that plays from a chosen moment, code for another page, and a video. */
-import { createMemo, createResource, createSignal, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, createSignal, For, Show, untrack } from 'solid-js';
 import { type LabMark, TITLE_CHARS_MAX } from '../../../src/simulation/lab/index.js';
 import { Dialog } from '../../kit/Dialog.js';
 import { t } from '../i18n/index.js';
@@ -16,13 +17,13 @@ const USUAL_MS = 2000;
 
 export function ShareDialog(props: { readonly session: Session; readonly onClose: () => void }): JSX.Element {
   const { session } = props;
-  const told = toldFragment(storyOf(session));
-  session.pause();
+  const told = untrack(() => toldFragment(storyOf(session)));
   const [what, setWhat] = createSignal<Shared>(told === '' ? 'run' : 'told');
   const [title, setTitle] = createSignal('');
-  const usual = session.run().eventAt(Math.max(0, session.view().timeMs - USUAL_MS));
+  const usual = untrack(() => session.run().eventAt(Math.max(0, session.view().timeMs - USUAL_MS)));
   const [fromEvent, setFromEvent] = createSignal(usual);
-  const [isFramed] = createResource(mayBeFramed);
+  const [isFramed, setFramed] = createSignal<boolean>();
+  void mayBeFramed().then(setFramed);
   const fragment = createMemo(() => (what() === 'told' ? told : runFragment(session, fromEvent(), title())));
   return (
     <Dialog title={t('share.title')} testId="share" onClose={props.onClose}>
@@ -89,13 +90,14 @@ function Moments(props: {
   readonly usual: number;
   readonly onChange: (event: number) => void;
 }): JSX.Element {
-  const { event: last } = props.session.view();
-  const marks = props.session
-    .run()
-    .history()
-    .marks.filter(({ event }) => event <= last)
-    .slice(-MARKS_OFFERED)
-    .reverse();
+  const marks = untrack(() => {
+    const { event: last } = props.session.view();
+    const { marks: all } = props.session.run().history();
+    return all
+      .filter(({ event }) => event <= last)
+      .slice(-MARKS_OFFERED)
+      .reverse();
+  });
   const text = ({ timeMs, kind, member }: LabMark): string =>
     t('share.moment', {
       seconds: (timeMs / 1_000).toFixed(1),

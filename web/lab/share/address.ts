@@ -1,5 +1,5 @@
 /** Addresses for others: a link, and the code that puts the page into another one. */
-import { createEffect, createMemo, on } from 'solid-js';
+import { createEffect, createMemo } from 'solid-js';
 import { encodeScript } from '../../../src/simulation/lab/index.js';
 import { language } from '../i18n/index.js';
 import type { Story } from '../lessons/story.js';
@@ -22,17 +22,15 @@ export function toldFragment(story: Story): string {
 /** Keeps the open step or scenario in the page's address, so that a reload or a copied address returns to it. */
 export function keepAddress(story: Story): void {
   const told = createMemo(() => toldFragment(story));
-  createEffect(
-    on(told, (fragment, before = '') => {
-      // The reader may have entered another address, which is being opened.
-      if (fragment === '' && (before === '' || location.hash !== `#${before}`)) return;
-      const address = new URL(location.href);
-      address.hash = fragment;
-      // It would take precedence over the fragment.
-      if (address.searchParams.has('what-if')) address.searchParams.delete('what-if');
-      history.replaceState(null, '', address);
-    }),
-  );
+  createEffect(told, (fragment, before = '') => {
+    // The reader may have entered another address, which is being opened.
+    if (fragment === '' && (before === '' || location.hash !== `#${before}`)) return;
+    const address = new URL(location.href);
+    address.hash = fragment;
+    // It would take precedence over the fragment.
+    if (address.searchParams.has('what-if')) address.searchParams.delete('what-if');
+    history.replaceState(null, '', address);
+  });
 }
 
 export function runFragment(session: Session, fromEvent: number, title: string): string {

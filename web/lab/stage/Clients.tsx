@@ -1,5 +1,6 @@
 /** Draws each client next to the member that it has asked, with its request and the outcome. */
-import { type Accessor, createMemo, Index, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { type Accessor, createMemo, For, Show } from 'solid-js';
 import type { OperationView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import { operationText } from '../inspector/operation-text.js';
@@ -76,9 +77,9 @@ export function Clients(props: {
 }): JSX.Element {
   return (
     <g class="clients">
-      <Index each={props.bubbles}>
+      <For each={props.bubbles} keyed={false}>
         {(bubble) => <Client session={props.session} textScale={props.textScale} {...bubble()} />}
-      </Index>
+      </For>
     </g>
   );
 }
@@ -91,13 +92,13 @@ export function ClientLines(props: { readonly bubbles: readonly Bubble[] }): JSX
     return `M${from.x} ${from.y}L${to.x} ${to.y}`;
   };
   return (
-    <Index each={props.bubbles}>
+    <For each={props.bubbles} keyed={false}>
       {(bubble) => (
         <Show when={bubble().pointsAt}>
           {(member) => <path class="client-line" d={pathOf(bubble(), member())} />}
         </Show>
       )}
-    </Index>
+    </For>
   );
 }
 

@@ -1,5 +1,6 @@
 /** Drawing around members cuts them off from the others. Starts on the empty ground; a click without a way clears. */
-import { createSignal, type JSX, onCleanup, onMount, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createSignal, onSettled, Show } from 'solid-js';
 import type { Session } from '../session/session.js';
 import { isInside, type Point } from './geometry.js';
 
@@ -50,18 +51,18 @@ export function Lasso(props: {
     setWay([]);
     props.onChange(false);
   };
-  onMount(() => {
+  onSettled(() => {
     const drawing = props.drawing();
     drawing.addEventListener('pointerdown', start);
     drawing.addEventListener('pointermove', move);
     drawing.addEventListener('pointerup', end);
     drawing.addEventListener('pointercancel', cancel);
-    onCleanup(() => {
+    return () => {
       drawing.removeEventListener('pointerdown', start);
       drawing.removeEventListener('pointermove', move);
       drawing.removeEventListener('pointerup', end);
       drawing.removeEventListener('pointercancel', cancel);
-    });
+    };
   });
   const path = () =>
     `M${way()

@@ -1,5 +1,6 @@
 /** One line that says what the colours, boxes and shapes on the stage mean, drawn with the page's own signs. */
-import { createMemo, For, type JSX, Match, Switch } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, For, Match, Switch } from 'solid-js';
 import { type TextKey, t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';
@@ -38,17 +39,14 @@ export function Legend(props: { readonly session: Session }): JSX.Element {
     const { scenario, paused, ended } = story().scenario() ?? {};
     return [lesson, card, phase, scenario?.id, paused, ended, story().firstMinute.phase()].join();
   };
-  const explained = createMemo(
-    (before: Explained): Explained => {
-      const seen = signsOf(props.session.view());
-      const run = props.session.run();
-      const isNew = before.topic !== topic() || before.run !== run;
-      if (isNew || !props.session.playing()) return { topic: topic(), run, signs: seen };
-      const signs = extended(before.signs, seen);
-      return signs === before.signs ? before : { ...before, signs };
-    },
-    { topic: '', run: undefined, signs: [] },
-  );
+  const explained = createMemo((before: Explained | undefined): Explained => {
+    const seen = signsOf(props.session.view());
+    const run = props.session.run();
+    const isNew = before === undefined || before.topic !== topic() || before.run !== run;
+    if (isNew || !props.session.playing()) return { topic: topic(), run, signs: seen };
+    const signs = extended(before.signs, seen);
+    return signs === before.signs ? before : { ...before, signs };
+  });
   const terms = createMemo(
     () => {
       const seen = props.session.view().members.flatMap(({ term, log }) => [term, log.at(-1)?.term ?? 0]);
@@ -57,7 +55,7 @@ export function Legend(props: { readonly session: Session }): JSX.Element {
         .sort((a, b) => a - b)
         .slice(-COLOURS);
     },
-    [] as number[],
+
     { equals: (a, b) => a.join() === b.join() },
   );
   return (

@@ -1,6 +1,6 @@
 /** The link of two members. A click cuts it or heals it; the inspector cuts one way only. */
-import { createMemo, type JSX, Show } from 'solid-js';
-import { classes } from '../../kit/classes.js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { between, lane, type Point } from './geometry.js';
@@ -31,7 +31,7 @@ export function Link(props: {
   return (
     // biome-ignore lint/a11y/useSemanticElements: a button element cannot be part of a drawing.
     <g
-      class={classes(`link cut-${cut()}`, { selected: selected() })}
+      class={[`link cut-${cut()}`, { selected: selected() }]}
       role="button"
       // Reached with the keyboard through the inspector of either member: 21 links would drown the members.
       tabindex="-1"

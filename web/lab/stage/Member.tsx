@@ -3,9 +3,9 @@
  * dashed one campaigns (a pip for each voter, filled once the vote is won), a double one with a crown leads; crossed out
  * is crashed, hatched is paused, a square learns. The ring outside is the time-out running down.
  */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { classes } from '../../kit/classes.js';
 import { MemberBody } from '../../kit/MemberBody.js';
 import { CROWN } from '../../kit/member-shape.js';
 import { t } from '../i18n/index.js';
@@ -36,10 +36,13 @@ export function Member(props: {
     <>
       {/* biome-ignore lint/a11y/useSemanticElements: a button element cannot be part of a drawing. */}
       <g
-        class={classes(`member role-${role()} state-${state()} ${termClass(props.member.term)}`, {
-          selected: selected(),
-          highlit: props.session.isHighlit(props.member.id),
-        })}
+        class={[
+          `member role-${role()} state-${state()} ${termClass(props.member.term)}`,
+          {
+            selected: selected(),
+            highlit: props.session.isHighlit(props.member.id),
+          },
+        ]}
         transform={placeOf(props.at)}
         role="button"
         tabindex="0"
@@ -51,13 +54,13 @@ export function Member(props: {
           commit: props.member.commit,
           applied: props.member.applied,
         })}
-        aria-pressed={selected()}
+        aria-pressed={selected() ? 'true' : 'false'}
         data-testid="member"
         data-member={props.member.id}
         data-role={role()}
         data-state={state()}
         data-engine-state={props.member.state}
-        data-learner={props.member.learner}
+        data-learner={String(props.member.learner)}
         data-term={props.member.term}
         data-vote={props.member.vote}
         data-leader={props.member.leader}
@@ -141,11 +144,13 @@ function Votes(props: { readonly member: MemberView }): JSX.Element {
         <For each={voters()}>
           {(voter, place) => (
             <circle
-              class="vote-pip"
-              classList={{
-                granted: hasGranted(voter),
-                refused: props.member.votesRefused.includes(voter),
-              }}
+              class={[
+                'vote-pip',
+                {
+                  granted: hasGranted(voter),
+                  refused: props.member.votesRefused.includes(voter),
+                },
+              ]}
               cx={place() * PIP}
               r="5"
             />

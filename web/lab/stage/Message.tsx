@@ -1,7 +1,7 @@
 /** A message on its way: what it is for by its shape, requests filled and answers hollow, its term by its colour. */
-import { type JSX, Match, Show, Switch } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Match, Show, Switch } from 'solid-js';
 import type { MessageView } from '../../../src/simulation/lab/index.js';
-import { classes } from '../../kit/classes.js';
 import { reducedMotion } from '../../kit/theme.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
@@ -57,11 +57,14 @@ function Body(props: {
   return (
     // biome-ignore lint/a11y/useSemanticElements: a button element cannot be part of a drawing.
     <g
-      class={classes(`message shape-${shapeOf(props.message.kind)} ${termClass(props.message.term)}`, {
-        answer: isResponse(props.message.kind),
-        rejected: fieldOf(props.message, 'reject') === true,
-        selected: selected(),
-      })}
+      class={[
+        `message shape-${shapeOf(props.message.kind)} ${termClass(props.message.term)}`,
+        {
+          answer: isResponse(props.message.kind),
+          rejected: fieldOf(props.message, 'reject') === true,
+          selected: selected(),
+        },
+      ]}
       role="button"
       tabindex={props.session.playing() ? -1 : 0}
       aria-label={t('stage.message', {
@@ -75,7 +78,7 @@ function Body(props: {
       data-from={props.message.from}
       data-to={props.message.to}
       data-term={props.message.term}
-      data-lost={props.message.lost}
+      data-lost={String(props.message.lost)}
       onClick={select}
       onKeyDown={(event) => {
         if (event.key === 'Enter') select();

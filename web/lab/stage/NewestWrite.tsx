@@ -1,7 +1,7 @@
 /** The newest write in a member's log as a box below it: dashed, solid or filled like those of the log grid. */
-import { createMemo, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, Show } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { classes } from '../../kit/classes.js';
 import { boxOf } from '../log/box.js';
 import { entryText, isWrite } from '../log/columns.js';
 import { termClass } from '../theme/term-style.js';
@@ -23,9 +23,12 @@ export function NewestWrite(props: {
         const isInMemory = () => style() === 'dashed' && entry().index > props.member.durableIndex;
         return (
           <g
-            class={classes(`stage-write box-${style()} ${termClass(entry().term)}`, {
-              'in-memory': isInMemory(),
-            })}
+            class={[
+              `stage-write box-${style()} ${termClass(entry().term)}`,
+              {
+                'in-memory': isInMemory(),
+              },
+            ]}
             transform={`translate(${props.at.x.toFixed(1)} ${(props.at.y + area().y).toFixed(1)})`}
             data-testid="stage-write"
             data-member={props.member.id}

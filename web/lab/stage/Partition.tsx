@@ -1,5 +1,6 @@
 /** A cut network: a ground for each group, a line between them, and under each whether it could commit. */
-import { For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { For, Show } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import { lettersOf } from '../log/columns.js';
@@ -27,8 +28,7 @@ export function Partition(props: {
       {(group, place) => (
         <>
           <rect
-            class="partition-ground"
-            classList={{ able: group.canCommit }}
+            class={['partition-ground', { able: group.canCommit }]}
             x={group.room.x - group.room.halfWidth}
             y="4"
             width={2 * group.room.halfWidth}
@@ -42,13 +42,12 @@ export function Partition(props: {
             />
           </Show>
           <text
-            class="partition-text"
-            classList={{ able: group.canCommit }}
+            class={['partition-text', { able: group.canCommit }]}
             x={group.room.x}
             y={props.frame.height - 12}
             style={{ 'font-size': `${sizeWithin(group.room, textOf(group), props.frame).toFixed(1)}px` }}
             data-testid="group"
-            data-can-commit={group.canCommit}
+            data-can-commit={String(group.canCommit)}
           >
             {textOf(group)}
           </text>

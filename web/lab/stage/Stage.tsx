@@ -2,17 +2,8 @@
  * The cluster: members on a ring, the links between them, the messages on their way, and clients outside. Only what is
  * there is drawn; what moves reads the session's time. A network that is cut in groups is drawn in groups.
  */
-import {
-  type Accessor,
-  createMemo,
-  createSignal,
-  For,
-  Index,
-  type JSX,
-  onCleanup,
-  onMount,
-  Show,
-} from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { type Accessor, createMemo, createSignal, For, onSettled, Show } from 'solid-js';
 import type { MessageView } from '../../../src/simulation/lab/index.js';
 import { ActionButton } from '../controls/ActionButton.js';
 import { t } from '../i18n/index.js';
@@ -54,12 +45,12 @@ export function Stage(props: { readonly session: Session; readonly hasLogs: bool
       members()
         .filter((member) => member.state !== 'absent')
         .map((member) => member.id),
-    [] as number[],
+
     { equals: sameNumbers },
   );
   const groups = createMemo(
     () => groupsOf(props.session.view().cuts, ids()),
-    [] as readonly (readonly number[])[],
+
     { equals: (a, b) => a.length === b.length && a.every((group, i) => sameNumbers(group, b[i]!)) },
   );
   const standing = createStanding(groups, frame);
@@ -72,7 +63,7 @@ export function Stage(props: { readonly session: Session; readonly hasLogs: bool
   }));
   const bubbles = createBubbles({ session: props.session, groups, standing, around, textScale });
   return (
-    <div class="stage" classList={{ lassoing: lassoing(), parted: groups().length > 1 }}>
+    <div class={['stage', { lassoing: lassoing(), parted: groups().length > 1 }]}>
       {/* biome-ignore lint/a11y/useSemanticElements: a drawing is no set of fields. */}
       <svg
         ref={drawing}
@@ -117,12 +108,12 @@ export function Stage(props: { readonly session: Session; readonly hasLogs: bool
 
 function createFrame(drawing: () => SVGSVGElement): Accessor<Frame> {
   const [frame, setFrame] = createSignal(frameOf(0, 0));
-  onMount(() => {
+  onSettled(() => {
     const measure = () => setFrame(frameOf(drawing().clientWidth, drawing().clientHeight));
     const observer = new ResizeObserver(measure);
     observer.observe(drawing());
     measure();
-    onCleanup(() => observer.disconnect());
+    return () => observer.disconnect();
   });
   return frame;
 }
@@ -164,7 +155,7 @@ function Members(props: {
   const memberOf = (id: number) => props.session.view().members[id - 1]!;
   return (
     <g class="members">
-      <Index each={props.ids}>
+      <For each={props.ids} keyed={false}>
         {(id) => (
           <Member
             noteY={noteY(memberOf(id()), props.pointOf(id()), props.ids.map(props.pointOf), props.textScale)}
@@ -174,13 +165,13 @@ function Members(props: {
             textScale={props.textScale}
           />
         )}
-      </Index>
+      </For>
       <Show when={props.hasLogs}>
-        <Index each={props.ids}>
+        <For each={props.ids} keyed={false}>
           {(id) => (
             <NewestWrite member={memberOf(id())} at={props.pointOf(id())} textScale={props.textScale} />
           )}
-        </Index>
+        </For>
       </Show>
     </g>
   );

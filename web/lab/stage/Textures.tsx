@@ -1,5 +1,5 @@
 /** Patterns for what is paused, and for terms that share a colour with an earlier one. */
-import type { JSX } from 'solid-js';
+import type { JSX } from '@solidjs/web';
 
 export function Textures(): JSX.Element {
   return (

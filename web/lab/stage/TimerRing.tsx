@@ -1,5 +1,6 @@
 /** The election time-out running down around a member; a leader's ring is the time until its next heartbeat. */
-import { type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { Show } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
 import type { Session } from '../session/session.js';
 import { TIMER_RADIUS } from './geometry.js';
@@ -25,11 +26,13 @@ export function TimerRing(props: { readonly session: Session; readonly member: M
     <Show when={timer() !== null}>
       <circle class="timer-track" r={TIMER_RADIUS} />
       <circle
-        class="timer"
-        classList={{
-          'timer-heartbeat': props.member.electionTimer === null,
-          'timer-fresh': props.member.electionTimer !== null && fresh(),
-        }}
+        class={[
+          'timer',
+          {
+            'timer-heartbeat': props.member.electionTimer === null,
+            'timer-fresh': props.member.electionTimer !== null && fresh(),
+          },
+        ]}
         r={TIMER_RADIUS}
         transform="rotate(-90)"
         pathLength="1"

@@ -2,7 +2,7 @@
  * Where each member stands, and how it gets there: when the network is cut in groups they move apart, and back together
  * when it heals.
  */
-import { type Accessor, createEffect, createMemo, createSignal, on, onCleanup } from 'solid-js';
+import { type Accessor, createEffect, createMemo, createSignal, untrack } from 'solid-js';
 import { reducedMotion } from '../../kit/theme.js';
 import { between, type Size } from './geometry.js';
 import { type Standing, standingOf } from './standing.js';
@@ -15,28 +15,25 @@ export function createStanding(
   size: Accessor<Size>,
 ): Accessor<Standing> {
   const goal = createMemo(() => standingOf(groups(), size()));
-  const [shown, setShown] = createSignal(goal());
-  let frame = 0;
-  onCleanup(() => cancelAnimationFrame(frame));
-  createEffect(
-    on(groups, () => {
-      cancelAnimationFrame(frame);
-      const from = shown().points;
-      const startedAt = performance.now();
-      const move = (time: number): void => {
-        const part = reducedMotion() ? 1 : Math.min(1, Math.max(0, (time - startedAt) / MOVE_MS));
-        const eased = 1 - (1 - part) ** 3;
-        const to = goal();
-        const points = new Map(
-          [...to.points].map(([id, point]) => [id, between(from.get(id) ?? point, point, eased)]),
-        );
-        setShown({ points, rooms: to.rooms });
-        if (part < 1) frame = requestAnimationFrame(move);
-      };
-      move(startedAt);
-    }),
-  );
+  const [shown, setShown] = createSignal(untrack(goal));
+  createEffect(groups, () => {
+    const from = untrack(shown).points;
+    const startedAt = performance.now();
+    let frame = 0;
+    const move = (time: number): void => {
+      const part = reducedMotion() ? 1 : Math.min(1, Math.max(0, (time - startedAt) / MOVE_MS));
+      const eased = 1 - (1 - part) ** 3;
+      const to = goal();
+      const points = new Map(
+        [...to.points].map(([id, point]) => [id, between(from.get(id) ?? point, point, eased)]),
+      );
+      setShown({ points, rooms: to.rooms });
+      if (part < 1) frame = requestAnimationFrame(move);
+    };
+    untrack(() => move(startedAt));
+    return () => cancelAnimationFrame(frame);
+  });
   // Another size of the page needs no journey.
-  createEffect(on(size, () => setShown(goal()), { defer: true }));
+  createEffect(size, () => void setShown(untrack(goal)), { defer: true });
   return shown;
 }

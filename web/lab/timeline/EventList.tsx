@@ -1,5 +1,6 @@
 /** The last events up to the place shown, newest first, each with what the core said about its reasons. */
-import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, createSignal, For, Show } from 'solid-js';
 import type { LabEvent, ViewableRun } from '../../../src/simulation/lab/index.js';
 import { language, t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
@@ -44,13 +45,14 @@ export function EventList(props: { readonly session: Session }): JSX.Element {
         <button
           type="button"
           class="plain small"
-          aria-pressed={everything()}
+          aria-pressed={everything() ? 'true' : 'false'}
           onClick={() => setEverything(!everything())}
         >
           {t('events.all')}
         </button>
       </header>
       <Show when={events().length > 0} fallback={<p class="small quiet">{t('events.none')}</p>}>
+        {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
         <ol class="event-list small" tabindex="0" aria-label={t('page.events')}>
           <For each={events()}>
             {(event) => <EventRow event={event} onJump={() => props.session.seek(event.event)} />}

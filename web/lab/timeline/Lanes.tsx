@@ -1,5 +1,6 @@
 /** The three lanes themselves: what moves as one when time goes on. */
-import { createMemo, For, Index, type JSX, Show } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, For, Show } from 'solid-js';
 import { operationText } from '../inspector/operation-text.js';
 import type { Session } from '../session/session.js';
 import { termClass } from '../theme/term-style.js';
@@ -58,9 +59,9 @@ export function Lanes(props: {
       {/* Open operations are drawn without an end, and cut off at the present. */}
       <g clip-path="url(#lanes-past)">
         <g transform={moved()}>
-          <Index each={bars()}>
+          <For each={bars()} keyed={false}>
             {(bar) => <SpanRect bar={bar()} top={tops().roles + (bar().member - 1) * ROLE_ROW} />}
-          </Index>
+          </For>
           <RequestBars bars={requests()} top={tops().operations} />
         </g>
       </g>
@@ -85,7 +86,7 @@ export function Lanes(props: {
 
 function RequestBars(props: { readonly bars: readonly OperationBar[]; readonly top: number }): JSX.Element {
   return (
-    <Index each={props.bars}>
+    <For each={props.bars} keyed={false}>
       {(bar) => (
         <rect
           class={`request status-${bar().operation.stale ? 'stale' : bar().operation.status}`}
@@ -96,7 +97,7 @@ function RequestBars(props: { readonly bars: readonly OperationBar[]; readonly t
           rx="2"
         />
       )}
-    </Index>
+    </For>
   );
 }
 
@@ -107,7 +108,7 @@ function RequestTexts(props: {
   readonly leftEdge: number;
 }): JSX.Element {
   return (
-    <Index each={props.bars}>
+    <For each={props.bars} keyed={false}>
       {(bar) => (
         <Show when={bar().x + bar().width > props.leftEdge}>
           <text
@@ -119,7 +120,7 @@ function RequestTexts(props: {
           </text>
         </Show>
       )}
-    </Index>
+    </For>
   );
 }
 

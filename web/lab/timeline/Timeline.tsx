@@ -2,7 +2,8 @@
  * Three lanes over one time: what role and term each member had, which messages went where (a space-time diagram), and
  * what clients asked until they were answered. A click anywhere goes there.
  */
-import { createMemo, createSignal, type JSX, onCleanup, onMount } from 'solid-js';
+import type { JSX } from '@solidjs/web';
+import { createMemo, createSignal, onSettled } from 'solid-js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { Lanes } from './Lanes.js';
@@ -17,10 +18,10 @@ export function Timeline(props: { readonly session: Session }): JSX.Element {
   let drawing!: SVGSVGElement;
   const [width, setWidth] = createSignal(800);
   const [zoom, setZoom] = createSignal(2);
-  onMount(() => {
+  onSettled(() => {
     const observer = new ResizeObserver(() => setWidth(Math.max(120, drawing.clientWidth)));
     observer.observe(drawing);
-    onCleanup(() => observer.disconnect());
+    return () => observer.disconnect();
   });
   const spanMs = () => SPANS_MS[zoom()]!;
   const pixelsPerMs = () => width() / spanMs();
@@ -32,13 +33,13 @@ export function Timeline(props: { readonly session: Session }): JSX.Element {
   );
   const tops = createMemo(() => laneTops(memberCount()));
   /** Stands still while the present is inside, and follows it when it leaves. */
-  const windowStart = createMemo((start: number) => {
+  const windowStart = createMemo<number>((start = 0) => {
     const now = session.now();
     const span = spanMs();
     if (now > start + span * PRESENT_AT) return now - span * PRESENT_AT;
     if (now < start) return Math.max(0, now - span * 0.2);
     return start;
-  }, 0);
+  });
   const jump = (event: MouseEvent) => {
     const x = event.clientX - drawing.getBoundingClientRect().left;
     session.seekMs(windowStart() + x / pixelsPerMs());
