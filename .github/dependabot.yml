@@ -12,14 +12,12 @@ updates:
       opentelemetry:
         patterns: ["@opentelemetry/*"]
       pages:
-        patterns: ["@codemirror/*", "@lezer/*", "@tanstack/*", solid-js, vite-plugin-solid]
+        patterns: ["@codemirror/*", "@lezer/*", "@tanstack/*", solid-js, "@solidjs/*"]
       bundlers:
         patterns: [vite, "rolldown*"]
     # docs/DEPENDENCIES.md has the reasons.
     ignore:
       - dependency-name: "@types/node"
-        update-types: ["version-update:semver-major"]
-      - dependency-name: "@opentelemetry/*"
         update-types: ["version-update:semver-major"]
   - package-ecosystem: github-actions
     directory: /
