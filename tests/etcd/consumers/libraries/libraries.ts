@@ -9,7 +9,7 @@ import { scenarioFor } from './scenario.js';
 const TOOZ_VERSION = '9.2.0';
 /** The crate's build needs protoc. */
 const PROTOBUF_VERSION = '7.35.1';
-const COPY_DEPENDENCIES = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
+const MAVEN_GOALS = ['enforcer:enforce', 'compiler:compile', 'dependency:copy-dependencies'];
 
 const sessionKeys = (name: string): string[] => [`/sessions/${name}`];
 
@@ -19,12 +19,11 @@ export const JETCD: Consumer = {
   async install(isLatest) {
     const folder = await built('libraries/jetcd', isLatest, async (cwd) => {
       const newest = isLatest ? ['-U', '-Djetcd.version=RELEASE'] : [];
-      await tool('mvn', ['-q', '-B', COPY_DEPENDENCIES, '-DoutputDirectory=lib', ...newest], { cwd });
-      await tool('javac', ['-cp', 'lib/*', 'Driver.java'], { cwd });
+      await tool('mvn', ['-q', '-B', ...MAVEN_GOALS, ...newest], { cwd });
     });
-    const lib = join(folder, 'lib');
+    const lib = join(folder, 'target/dependency');
     // The optimizing compiler would cost more CPU time than the scenario.
-    const driver = ['java', '-XX:TieredStopAtLevel=1', '-cp', `${folder}:${lib}/*`, 'Driver'];
+    const driver = ['java', '-XX:TieredStopAtLevel=1', '-cp', `${folder}/target/classes:${lib}/*`, 'Driver'];
     return {
       version: /jetcd-core-(\S+)\.jar/.exec(readdirSync(lib).join(' '))![1]!,
       scenarios: [scenarioFor({ driver, leasedKeys: sessionKeys })],
