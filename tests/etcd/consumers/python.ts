@@ -4,7 +4,7 @@ import { REPOSITORY_ROOT } from '../../support/harness/index.js';
 import { cached, fromConda, tool } from './install.js';
 
 /** From conda-forge, because Patroni runs as another user, who may be unable to read the machine's Python. */
-const PYTHON_VERSION = '3.13.16';
+const PYTHON_VERSION = '3.15.1';
 const PINS = join(REPOSITORY_ROOT, 'tests/etcd/consumers/python-pins.txt');
 
 /** Installs a requirement from PyPI into an environment of its own, and returns that environment's Python. */
