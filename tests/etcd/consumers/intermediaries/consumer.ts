@@ -10,7 +10,7 @@ import { fromPypi } from '../python.js';
 import type { Stage } from '../stage.js';
 import { PROXIES, PROXY_PORT, startProxies } from './proxies.js';
 
-const GRPCIO_VERSION = '1.76.0';
+const GRPCIO_VERSION = '1.86.1';
 const DRIVER = join(REPOSITORY_ROOT, 'tests/etcd/consumers/intermediaries/grpcio-driver.py');
 
 /** The member's first TCP probe comes after 30 s of silence, and must fall into the short outage too. */
