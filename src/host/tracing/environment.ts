@@ -1,12 +1,13 @@
 /**
- * OpenTelemetry's environment variables, as the library for Go reads them in etcd. The one for JavaScript differs in
- * TLS, in malformed lists and in proxies.
+ * OpenTelemetry's environment variables, as the library for Go reads them in etcd.
  */
 import { readFileSync } from 'node:fs';
 import { type ChannelCredentials, credentials, Metadata } from '@grpc/grpc-js';
 import type { LogSink } from '../../base/platform/index.js';
 import { routeTo } from '../node/net/proxy-route.js';
 import { allowingAddresses } from './server-name.js';
+
+const TIMEOUT_MS = 10_000;
 
 /** The environment variable for traces comes first, and takes precedence. */
 const namesOf = (setting: string): string[] => [
@@ -59,35 +60,39 @@ export function resourceAttributes(log: LogSink): Record<string, string> {
   return Object.fromEntries(attributes);
 }
 
-/**
- * Calls `create` with the headers. Their environment variables are hidden meanwhile, because the exporter throws on one
- * malformed entry.
- */
-export function withHeaders<T>(log: LogSink, create: (metadata: Metadata) => T): T {
+export function collectorHeaders(log: LogSink): Metadata {
   const metadata = new Metadata();
   const variable = variableFor('HEADERS');
   if (variable !== undefined)
     readList(variable, log, (key, value) =>
       metadata.set(key, /-bin$/i.test(key) ? Buffer.from(value) : value),
     );
-  return withVariables(namesOf('HEADERS'), {}, () => create(metadata));
+  return metadata;
+}
+
+const settingOf = (setting: string): string => read(variableFor(setting) ?? '');
+
+export const usesGzip = (): boolean => settingOf('COMPRESSION') === 'gzip';
+
+export function exportTimeoutMs(): number {
+  const given = Number(settingOf('TIMEOUT'));
+  return given > 0 && Number.isFinite(given) ? given : TIMEOUT_MS;
 }
 
 /** The variables by which gRPC for JavaScript chooses a proxy, even for loopback. */
 const PROXY_VARIABLES = ['grpc_proxy', 'https_proxy', 'http_proxy', 'no_grpc_proxy', 'no_proxy'];
 
 /** Calls `work`, in which a new channel takes the proxy that Go would: that of `HTTPS_PROXY`, with or without TLS. */
-export function withProxyFor(collector: string, work: () => void): void {
-  const target = collector.replace(/^grpc:/, 'https:');
-  const proxy = URL.canParse(target) ? routeTo(new URL(target), process.env).proxy : undefined;
-  withVariables(PROXY_VARIABLES, proxy?.protocol === 'http:' ? { grpc_proxy: proxy.href } : {}, work);
-}
-
-/** The libraries have no options for these variables. The real environment stays as it is, because other threads read it. */
-function withVariables<T>(hidden: readonly string[], added: NodeJS.ProcessEnv, work: () => T): T {
+export function withProxyFor<T>(target: string, work: () => T): T {
+  const url = target.startsWith('dns:') ? URL.parse(target.replace('dns:', 'https://')) : null;
+  const proxy = url === null ? undefined : routeTo(url, process.env).proxy;
+  // gRPC has no option for this. The real environment stays as it is, because other threads read it.
   const real = process.env;
-  const kept = Object.entries(real).filter(([name]) => !hidden.includes(name));
-  process.env = { ...Object.fromEntries(kept), ...added };
+  const kept = Object.entries(real).filter(([name]) => !PROXY_VARIABLES.includes(name));
+  process.env = {
+    ...Object.fromEntries(kept),
+    ...(proxy?.protocol === 'http:' && { grpc_proxy: proxy.href }),
+  };
   try {
     return work();
   } finally {

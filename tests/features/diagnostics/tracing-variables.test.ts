@@ -46,6 +46,17 @@ test('spans go by mutual TLS, and malformed headers and attributes are skipped',
   assert.doesNotMatch(member.log, /hidden/);
 });
 
+test("a collector's certificate must name its IP address", async (t) => {
+  const authority = await TestAuthority.make('collectors');
+  const { cert, key } = await authority.issue({ hosts: ['localhost'] });
+  const pair = { cert_chain: readFileSync(cert), private_key: readFileSync(key) };
+  const env = { OTEL_EXPORTER_OTLP_CERTIFICATE: authority.ca };
+  const { collector, member } = await tracePut(t, env, ServerCredentials.createSsl(null, [pair]));
+  await member.stop();
+  assert.match(member.log, /failed to export traces.*127\.0\.0\.1 is not in the cert/);
+  assert.deepEqual(collector.spans, []);
+});
+
 test('a missing certificate is reported, and nothing goes in plain text', async (t) => {
   const { collector, member } = await tracePut(t, { OTEL_EXPORTER_OTLP_CERTIFICATE: 'missing.pem' });
   await member.stop();
