@@ -130,11 +130,11 @@ step_long-client() {
   once npm test -- tests/features/client/ tests/features/etcd3/
 }
 
-# --latest tries the newest releases of the consumers and of Node.js.
+# --latest tries the newest releases of the consumers.
 step_long-consumers() {
   need_newer_etcds
-  command -v mvn >/dev/null || need_packages default-jdk-headless maven
-  command -v cargo >/dev/null || PATH=$PATH:$(from_conda rust cargo rust)
+  need_program mvn https://maven.apache.org
+  need_program cargo https://rustup.rs
   need_packages haproxy nginx-light nftables iproute2
   long consumers --etcd
   long consumers

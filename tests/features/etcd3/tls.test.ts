@@ -52,7 +52,8 @@ describe('etcd3 and quoin/etcd3 by TLS', () => {
     shown?: CertificateFiles,
   ): Promise<unknown> {
     const client = new etcd3.Etcd3({
-      hosts: server.endpoints[0]!,
+      // The original cannot reach an IP address by TLS on Node.js 26.
+      hosts: server.endpoints[0]!.replace('127.0.0.1', etcd3 === original ? 'localhost' : '127.0.0.1'),
       credentials: {
         rootCertificate: readFileSync(trusted.ca),
         ...(shown && { privateKey: readFileSync(shown.key), certChain: readFileSync(shown.cert) }),

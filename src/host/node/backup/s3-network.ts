@@ -3,9 +3,11 @@
 import { setMaxListeners } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
+import { TLSSocket } from 'node:tls';
 import { buildQueryString, type HttpRequest as SdkRequest } from '@smithy/core/protocols';
 import { lookUpForSocket } from '../net/host-resolver.js';
 import { type Route, routeTo } from '../net/proxy-route.js';
+import { ignorePendingRecords } from '../tls/pending-records.js';
 import { type Sent, sendBody, watchSilence } from './s3-transfer.js';
 
 /** A request fails after this long without any traffic. */
@@ -95,12 +97,22 @@ export class S3Network {
     const isSecure = url.protocol === 'https:';
     if (route.proxy === undefined) return { route, agent: new (isSecure ? https : http).Agent(POOL) };
     const agent = isSecure
-      ? new (await import('https-proxy-agent')).HttpsProxyAgent(route.proxy, POOL)
+      ? await newTunnelAgent(route.proxy)
       : new (await import('http-proxy-agent')).HttpProxyAgent(route.proxy, POOL);
     // A connection that waits for the proxy is not idle, and is not yet in the pool that `close` destroys.
     Object.assign(agent.connectOpts, { timeout: SILENCE_MS, signal: this.signal });
     return { route, agent };
   }
+}
+
+async function newTunnelAgent(proxy: URL) {
+  const agent = new (await import('https-proxy-agent')).HttpsProxyAgent(proxy, POOL);
+  const connect = agent.connect.bind(agent);
+  agent.connect = async (request, options) => {
+    const socket = await connect(request, options);
+    return socket instanceof TLSSocket ? ignorePendingRecords(socket) : socket;
+  };
+  return agent;
 }
 
 /** Sends the SDK's requests, also those to STS and SSO, over our connections, so that the same rules for proxies and names apply. */

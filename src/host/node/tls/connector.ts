@@ -4,6 +4,7 @@ import { connect, type TLSSocket } from 'node:tls';
 import { domainToASCII } from 'node:url';
 import { exclusionOf } from './client-checks.js';
 import { tapHandshake } from './handshake-tap.js';
+import { ignorePendingRecords } from './pending-records.js';
 import { closeWith } from './rejection.js';
 import type { TlsSource } from './reloading-files.js';
 import { distrustOf, type ShownCertificates, shownCertificates } from './shown-certificates.js';
@@ -66,6 +67,7 @@ export async function secure(
       ALPNProtocols: [...protocols],
     });
     closeIfStuck(socket, secured);
+    ignorePendingRecords(secured);
     const tap = tapHandshake(socket, secured, 'SERVER');
     const fail = (error: Error): void => {
       secured.destroy();
