@@ -11,6 +11,8 @@ const KEY = Buffer.from('k');
 const PUT = PutRequest.toBytes(PutRequest.create({ key: KEY }));
 const READ = RangeRequest.toBytes(RangeRequest.create({ key: KEY, serializable: true }));
 const REFUSED = 'etcdserver: too many requests';
+/** Node.js gives up a connection for which it has queued 5,000 frames, whatever the server does. */
+const QUEUED_FRAMES_MAX = 4000;
 
 /** Resolves with the error, or with `ok`. */
 function ask(session: ClientHttp2Session, method: string, message: Uint8Array): Promise<string> {
@@ -32,7 +34,10 @@ async function readBehind(endpoint: string, putCount: number): Promise<string[]>
   try {
     await once(session, 'remoteSettings');
     const outcomes = new Set<string>();
-    for (let n = 0; n < putCount; n++) void ask(session, 'Put', PUT).then((outcome) => outcomes.add(outcome));
+    for (let n = 0; n < putCount; n++) {
+      if (n % 100 === 0) await eventually(() => session.state.outboundQueueSize! < QUEUED_FRAMES_MAX);
+      void ask(session, 'Put', PUT).then((outcome) => outcomes.add(outcome));
+    }
     assert.equal(await ask(session, 'Range', READ), 'ok');
     return [...outcomes];
   } finally {

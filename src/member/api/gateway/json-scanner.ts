@@ -172,9 +172,12 @@ export class JsonScanner {
     return true;
   }
 
-  #push(c: number, what: number, state: State): true {
+  #push(what: number, state: State): true {
     this.#open.push(what);
-    if (this.#open.length > JSON_DEPTH_MAX) return this.#fail(c, 'exceeded max depth');
+    if (this.#open.length > JSON_DEPTH_MAX) {
+      this.error = 'exceeded max depth';
+      return this.#to(State.FAILED);
+    }
     return this.#to(state);
   }
 
@@ -196,9 +199,9 @@ export class JsonScanner {
   #beginValue(c: number): true {
     switch (c) {
       case 0x7b:
-        return this.#push(c, Open.NAME, State.BEGIN_NAME_OR_EMPTY);
+        return this.#push(Open.NAME, State.BEGIN_NAME_OR_EMPTY);
       case 0x5b:
-        return this.#push(c, Open.ELEMENT, State.BEGIN_VALUE_OR_EMPTY);
+        return this.#push(Open.ELEMENT, State.BEGIN_VALUE_OR_EMPTY);
       case QUOTE:
         return this.#to(State.STRING);
       case 0x2d:

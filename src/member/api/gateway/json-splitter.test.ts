@@ -89,7 +89,7 @@ describe("errors have etcd's text", () => {
     ['1ex', "invalid character 'x' in exponent of numeric literal"],
     ['garbage', "invalid character 'g' looking for beginning of value"],
     ["'", "invalid character '\\'' looking for beginning of value"],
-    [`${'['.repeat(10_001)}`, "invalid character '[' exceeded max depth"],
+    [`${'['.repeat(10_001)}`, 'exceeded max depth'],
   ];
   for (const [body, error] of cases) {
     test(body.slice(0, 40), () => assert.equal(whole(body, 20_000).error, error));
