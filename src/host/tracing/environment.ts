@@ -76,7 +76,7 @@ export const usesGzip = (): boolean => settingOf('COMPRESSION') === 'gzip';
 
 export function exportTimeoutMs(): number {
   const given = Number(settingOf('TIMEOUT'));
-  return given > 0 && Number.isFinite(given) ? given : TIMEOUT_MS;
+  return given > 0 && given < 2 ** 31 ? given : TIMEOUT_MS;
 }
 
 /** The variables by which gRPC for JavaScript chooses a proxy, even for loopback. */

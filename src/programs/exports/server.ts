@@ -165,6 +165,9 @@ function checkOptions(options: ServerOptions): void {
   } catch (error) {
     throw new ConfigError((error as Error).message, 1);
   }
+  // npm only warns if Node.js is too old.
+  if (Uint8Array.prototype.toHex === undefined)
+    throw new ConfigError(`Quoin needs Node.js 26.4 or later, but this is ${process.version}.`, 1);
   // The native modules for the database and its lock need more of Node.js than these provide.
   const runtime = ['Bun', 'Deno'].find((name) => name.toLowerCase() in process.versions);
   if (runtime !== undefined && options.memory !== true) {

@@ -30,7 +30,7 @@ export class OpenResponses {
     });
   }
 
-  /** In Node.js 20 and 22, a pipelined response that waits for its turn has no close event. So all are forgotten with their socket. */
+  /** All responses are forgotten with their socket, so that a shutdown does not depend on the close event of each pipelined one. */
   #track(socket: Socket): Set<ServerResponse> {
     const open = new Set<ServerResponse>();
     if (socket.destroyed) return open;

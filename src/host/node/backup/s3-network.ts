@@ -3,6 +3,7 @@
 import { setMaxListeners } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
+import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { buildQueryString, type HttpRequest as SdkRequest } from '@smithy/core/protocols';
 import { lookUpForSocket } from '../net/host-resolver.js';
@@ -97,16 +98,19 @@ export class S3Network {
     const isSecure = url.protocol === 'https:';
     if (route.proxy === undefined) return { route, agent: new (isSecure ? https : http).Agent(POOL) };
     const agent = isSecure
-      ? await newTunnelAgent(route.proxy)
+      ? new (await import('https-proxy-agent')).HttpsProxyAgent(route.proxy, POOL)
       : new (await import('http-proxy-agent')).HttpProxyAgent(route.proxy, POOL);
     // A connection that waits for the proxy is not idle, and is not yet in the pool that `close` destroys.
     Object.assign(agent.connectOpts, { timeout: SILENCE_MS, signal: this.signal });
-    return { route, agent };
+    return { route, agent: ignoringPendingRecords(agent) };
   }
 }
 
-async function newTunnelAgent(proxy: URL) {
-  const agent = new (await import('https-proxy-agent')).HttpsProxyAgent(proxy, POOL);
+interface ProxyAgent extends http.Agent {
+  connect(request: never, options: never): Promise<Socket>;
+}
+
+function ignoringPendingRecords(agent: ProxyAgent): ProxyAgent {
   const connect = agent.connect.bind(agent);
   agent.connect = async (request, options) => {
     const socket = await connect(request, options);

@@ -44,7 +44,7 @@ function sendPiece(request: ClientRequest, body: Uint8Array, sent: Sent): void {
   const piece = body.subarray(sent.bytes, sent.bytes + PIECE_BYTES);
   request.write(piece, (error) => {
     sent.bytes += piece.length;
-    // Node.js 20 also reports success for a write that was cancelled because its socket was destroyed.
+    // A destroyed socket may not have sent the piece.
     if (error || request.socket?.destroyed === true) return;
     if (sent.bytes < body.length) sendPiece(request, body, sent);
     else countSender(body, -1);
