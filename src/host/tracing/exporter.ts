@@ -24,8 +24,10 @@ const asIs = (bytes: Buffer): Buffer => bytes;
 /** Throws if the address is malformed. */
 function targetOf(address: string): string {
   if (address.startsWith('unix:')) return address;
+  if (/^https:/i.test(address))
+    throw new Error('the address takes no scheme. To use TLS, set OTEL_EXPORTER_OTLP_CERTIFICATE');
   // gRPC sends no password of a URL, but its errors would show it.
-  const host = address.replace(/^(.*@|dns:(\/\/\/)?|https?:\/\/)/s, '').replace(/^(?=:)/, 'localhost');
+  const host = address.replace(/^(.*@|dns:(\/\/\/)?|http:\/\/)/s, '').replace(/^(?=:)/, 'localhost');
   return `dns:${new URL(`grpc://${host}`).host}`;
 }
 

@@ -57,6 +57,20 @@ test("a collector's certificate must name its IP address", async (t) => {
   assert.deepEqual(collector.spans, []);
 });
 
+test('an address with https is refused, and nothing goes in plain text', async (t) => {
+  const collector = await Collector.start();
+  t.after(() => collector.close());
+  const address = `--distributed-tracing-address=https://${collector.address}`;
+  const flags = [...collector.flags, address, '--distributed-tracing-sampling-rate=1000000'];
+  const member = await MemberProcess.launch('quoin', { flags });
+  t.after(() => member.kill9());
+  await using client = connect(member.endpoint);
+  await client.put('a', 'b');
+  await member.stop();
+  assert.deepEqual(collector.spans, []);
+  assert.match(member.log, /failed to set up distributed tracing.*OTEL_EXPORTER_OTLP_CERTIFICATE/);
+});
+
 test('a missing certificate is reported, and nothing goes in plain text', async (t) => {
   const { collector, member } = await tracePut(t, { OTEL_EXPORTER_OTLP_CERTIFICATE: 'missing.pem' });
   await member.stop();
