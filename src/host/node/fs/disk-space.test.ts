@@ -17,10 +17,11 @@ function on<T>(stats: object, work: () => T): T {
   }
 }
 
-test('blocks are counted in frsize', () => {
+test('blocks are counted in frsize, or in bsize if that is 0', () => {
   const stats = { type: 1, bsize: 2 ** 20, blocks: 10, bavail: 3 };
   const space = on({ ...stats, frsize: 4096 }, () => diskSpaceOf('.'));
   assert.deepEqual(space, { freeBytes: 3 * 4096, sizeBytes: 10 * 4096, isInMemory: false });
+  assert.equal(on({ ...stats, frsize: 0 }, () => diskSpaceOf('.')).freeBytes, 3 * 2 ** 20);
 });
 
 test('a file system without a size is not full, but an exceeded quota is', () => {

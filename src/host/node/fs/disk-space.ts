@@ -15,9 +15,9 @@ export interface DiskSpace {
 /** Throws the system's error. */
 export function diskSpaceOf(path: string): DiskSpace {
   const stats = statfsSync(path);
-  // Blocks are counted in `frsize`, which is 256 times less than `bsize` on virtiofs.
+  // Blocks are counted in `frsize`, which is 256 times less than `bsize` on virtiofs. A system may leave it 0.
   const bytesOf = (blocks: number): number =>
-    stats.blocks === 0 ? Number.POSITIVE_INFINITY : blocks * stats.frsize;
+    stats.blocks === 0 ? Number.POSITIVE_INFINITY : blocks * (stats.frsize || stats.bsize);
   return {
     freeBytes: bytesOf(stats.bavail),
     sizeBytes: bytesOf(stats.blocks),
