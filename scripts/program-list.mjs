@@ -23,6 +23,7 @@ export const BENCHMARKS = {
   space: ['bench/space', 'How a full store behaves.'],
   steady: ['bench/steady', 'Mixed values with regular compaction, also on slow disks and links. Needs etcd.'],
   summary: ['bench/summary', 'The main figures of Quoin and etcd, in an hour. Needs etcd, h2load and 8 GB of disk.'],
+  sweep: ['bench/sweep', 'The CPU time of every feature, in about 180 rows. Needs etcd 3.7 and its tools.'],
   versus: ['bench/versus', 'Throughput, latency and CPU time at saturation. Needs etcd and h2load.'],
   watchers: ['bench/watchers', 'The effect of stalled watchers on writers.'],
 };

@@ -8,6 +8,7 @@ import type { LoadResult } from '../loads.js';
 import type { Figures } from '../paired-loads.js';
 import { compactionKeepsUp, figuresOf, hasFailed } from '../steady/figures.js';
 import { readRuns } from '../steady/runs.js';
+import * as sweep from '../sweep/report.js';
 
 /** For each figure, etcd's and Quoin's values by round. */
 export type Samples = Readonly<Record<string, readonly [number[], number[]]>>;
@@ -96,6 +97,16 @@ export const FAILOVER: Output = {
     const [result] = readJson<{ results: [Result] }>(path).results;
     if (!('samples' in result)) throw new Error('error' in result ? result.error : result.skipped);
     return { samples: byFigure((side) => result.samples[side]) };
+  },
+};
+
+/** Its rows are too many for the table, so only their counts are kept. */
+export const SWEEP: Output = {
+  flag: '--json',
+  read(path) {
+    const { isComplete, results } = readJson<{ isComplete: boolean; results: sweep.Result[] }>(path);
+    if (!isComplete) throw new Error('it has not finished its rows');
+    return { samples: {}, notes: sweep.formatCounts(results) };
   },
 };
 

@@ -1,7 +1,7 @@
 /** The benchmarks that make up the summary, and the rows that each contributes. */
 import { cloudObstacle } from '../cloud/obstacle.js';
 import type { Setting } from '../cloud/runs.js';
-import { CLOUD, FAILOVER, GROWTH, type Output, PAIRED, STEADY, VERSUS } from './outputs.js';
+import { CLOUD, FAILOVER, GROWTH, type Output, PAIRED, STEADY, SWEEP, VERSUS } from './outputs.js';
 
 export interface Part {
   readonly name: string;
@@ -137,4 +137,5 @@ export const PARTS: readonly Part[] = [
       ['A store of 4 GB', 'Join of a member, s', 'join'],
     ],
   },
+  { name: 'sweep', program: 'sweep', flags: [ROUNDS], output: SWEEP, rows: [] },
 ];

@@ -16,7 +16,7 @@ test('the summary has medians and paired ratios, and names mixed builds, notes a
     '| 7,000 | 59 | 0.0084x (one run) |',
     '**Only lists:** old',
     '**failover:** missed',
-    'large-puts, compaction, idle, growth.',
+    'large-puts, compaction, idle, growth, sweep.',
   ])
     assert.ok(text.includes(expected), `${expected} is not in\n${text}`);
 });
