@@ -1,5 +1,5 @@
 /**
- * The CPU time of large values and of a wide watch over TLS, for real etcd and Quoin in turn.
+ * The CPU time of large gets and of a wide watch over TLS, for real etcd and Quoin in turn.
  *
  * usage: npm run bench -- heavy [--etcd PATH] [--quoin PATH] [--rounds 5] [--only WORD] [--json FILE]
  */
@@ -30,7 +30,7 @@ const { values: flags } = parseArgs({
 
 const LARGE_VALUE = randomBytes(1_000_000);
 const EVENT_VALUE = randomBytes(2000);
-const [PUTS, GETS, EVENTS, WATCHERS] = [40, 150, 30, 500];
+const [GETS, EVENTS, WATCHERS] = [150, 30, 500];
 /** What Go's client reaches with large responses. */
 const WINDOW_BYTES = 16 * 2 ** 20;
 /** Commits and collections that a load has caused may come after its last response. */
@@ -83,8 +83,6 @@ async function eventCost(contender: Contender): Promise<number> {
 }
 
 const COSTS: Readonly<Record<string, (contender: Contender) => Promise<number>>> = {
-  'a put of 1 MB': (contender) =>
-    costOf(contender, PUTS, 2, (client, i) => put(client, `large/${i % 4}`, LARGE_VALUE)),
   'a get of 1 MB': (contender) => costOf(contender, GETS, 2, getLarge),
   [`an event for one of ${WATCHERS} connections`]: eventCost,
 };

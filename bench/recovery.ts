@@ -2,7 +2,7 @@
  * The minutes after something has happened, on real etcd and Quoin in turn. Exits with 1 if Quoin is outside a bound.
  * Each situation and its bounds are in the folder `recovery`. `names` needs root, and `cold` also cgroup v1.
  *
- * usage: npm run bench -- recovery [SITUATION...] [--rounds 3] [--megabytes 400] [--clients 5000]
+ * usage: npm run bench -- recovery [SITUATION...] [--rounds 3] [--clients 5000]
  *                                  [--quoin-only] [--etcd PATH] [--quoin PATH] [--json FILE]
  */
 
@@ -13,7 +13,6 @@ import { addFigures, findPrograms, report, type Samples } from './paired-loads.j
 import { accept } from './recovery/accept.js';
 import { cold } from './recovery/cold.js';
 import { crowd } from './recovery/crowd.js';
-import { join } from './recovery/join.js';
 import { log } from './recovery/log.js';
 import { logins } from './recovery/logins.js';
 import { names } from './recovery/names.js';
@@ -33,7 +32,6 @@ function readOptions() {
     allowPositionals: true,
     options: {
       rounds: { type: 'string', default: '3' },
-      megabytes: { type: 'string', default: '400' },
       clients: { type: 'string', default: '5000' },
       'quoin-only': { type: 'boolean', default: false },
       etcd: { type: 'string' },
@@ -41,21 +39,11 @@ function readOptions() {
       json: { type: 'string' },
     },
   });
-  const whole = (flag: 'rounds' | 'megabytes' | 'clients'): number => {
+  const whole = (flag: 'rounds' | 'clients'): number => {
     if (/^[1-9]\d*$/.test(values[flag])) return Number(values[flag]);
     throw new Error(`--${flag} must be a whole number of at least 1`);
   };
-  const all = [
-    join(whole('megabytes')),
-    resumedWatches,
-    names,
-    log,
-    logins,
-    accept,
-    cold,
-    tls,
-    crowd(whole('clients')),
-  ];
+  const all = [resumedWatches, names, log, logins, accept, cold, tls, crowd(whole('clients'))];
   const known = all.map(({ name }) => name);
   const unknown = positionals.find((name) => !known.includes(name));
   if (unknown !== undefined)

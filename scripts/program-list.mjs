@@ -5,7 +5,6 @@ const PAGES = { needsPages: true };
 // biome-ignore format: a table
 export const BENCHMARKS = {
   audit: ['bench/audit', 'Saturating puts with the audit log. Needs etcd and h2load.'],
-  auth: ['bench/auth', 'Puts and ranges with authentication off and on. Needs h2load.'],
   backup: ['bench/backup', 'What a backup loses in a disaster and costs, and the speed of a restore.'],
   compaction: ['bench/compaction', 'The speed of compaction, and of puts during it. Needs etcd.'],
   console: ['bench/console', 'The console on a million keys, and its cost to clients. Needs Chromium.', PAGES],
@@ -14,12 +13,12 @@ export const BENCHMARKS = {
   footprint: ['bench/footprint', 'The memory of a member, watcher, lease and connection. Needs etcd.'],
   growth: ['bench/growth', 'Puts, restarts, a compaction and a join of a large store. Needs 60 GB of disk.'],
   guard: ['bench/guard', 'Fails on a large regression of the CPU time of requests. Needs h2load.'],
-  heavy: ['bench/heavy', 'The CPU time of large values and of a wide watch. Needs etcd.'],
+  heavy: ['bench/heavy', 'The CPU time of large gets and of a wide watch. Needs etcd.'],
   keys: ['bench/many-keys', 'Puts, gets and ranges among a million keys. Needs etcd.'],
   lab: ['bench/lab', 'Frame times and jumps in the Raft Lab. Needs Chromium.', PAGES],
   leases: ['bench/leases', '10,000 leases that are renewed through a distant follower. Needs etcd.'],
   overhead: ['bench/overhead', 'Small differences in CPU time between two builds. Needs h2load.'],
-  recovery: ['bench/recovery', 'Joins, resumed watches, cold disks and crowds of clients. Needs etcd.'],
+  recovery: ['bench/recovery', 'Resumed watches, cold disks and crowds of clients. Needs etcd.'],
   space: ['bench/space', 'How a full store behaves.'],
   steady: ['bench/steady', 'Mixed values with regular compaction, also on slow disks and links. Needs etcd.'],
   summary: ['bench/summary', 'The main figures of Quoin and etcd, in an hour. Needs etcd, h2load and 8 GB of disk.'],
