@@ -70,7 +70,7 @@ test('a store adopts an index that was built in slices, and continues from it', 
       write(store, prng, 50);
       slices++;
     }
-    assert.ok(slices > 3, 'the work is done in slices');
+    assert.ok(slices > 1, 'the work is done in slices');
     assert.ok(store.revision < source.revision);
     store.replace(builder);
     assert.equal(replaced, 1);

@@ -191,9 +191,11 @@ test('ids are sorted by their bytes, whatever prefixes and zero bytes they have'
     const index = new KeyIndex(seed);
     const prefix = rng.bytes(rng.below(4));
     const keys: Uint8Array[] = [];
-    for (let i = rng.below(300); i >= 0; i--) {
-      const tail = rng.bytes(rng.below(9));
-      for (let j = 0; j < tail.length; j++) tail[j]! &= rng.pick([1, 255]);
+    // Many keys with few values per byte have equal heads at several depths, and take several slices to merge.
+    const [countMax, lengthMax, masks] = seed % 10 === 0 ? [40_000, 30, [0, 0, 1]] : [300, 9, [1, 255]];
+    for (let i = rng.between(countMax / 2, countMax); i >= 0; i--) {
+      const tail = rng.bytes(rng.below(lengthMax));
+      for (let j = 0; j < tail.length; j++) tail[j]! &= rng.pick(masks);
       const key = Buffer.concat([prefix, tail]);
       if (key.length === 0 || index.find(key, 0, key.length) >= 0) continue;
       index.add(index.hash(key, 0, key.length), key, 0, key.length);

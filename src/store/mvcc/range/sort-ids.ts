@@ -1,11 +1,13 @@
 import type { KeyIndex } from '../key-index/key-index.js';
 
-/** How many key bytes after the common prefix fit a double exactly. */
+/** So many bytes of a key fit a double exactly, also with a 257th value for a missing byte. */
 const HEAD_BYTES = 6;
-/** Runs this short are sorted by insertion before they are merged. */
+/** Runs this short are sorted by insertion. */
 const RUN_LENGTH = 16;
 /** The ids processed between two pauses, in a fraction of a millisecond. It is a multiple of the run length. */
 const GRAIN = 512;
+/** A merge reads no keys, so more ids fit into a slice. */
+const MERGED_AT_ONCE = 16 * GRAIN;
 
 /** Returns all used ids in key order. `sorted` holds the first ids, from 0 on, already in that order. */
 export function* sortIds(index: KeyIndex, sorted: Uint32Array | undefined): Generator<void, Uint32Array> {
@@ -24,124 +26,159 @@ export function* sortIds(index: KeyIndex, sorted: Uint32Array | undefined): Gene
 }
 
 /**
- * Returns all used ids from `from` on in key order. This merge sort compares the six bytes after the common prefix as
- * one number, and reads the scattered keys themselves only on a tie. It yields between slices, and the index must not
- * change in the meantime.
+ * Returns all used ids from `from` on in key order. The keys are scattered in memory, so they are sorted by the six bytes after their
+ * common prefix, as one number. Those with equal numbers are then sorted in the same way. It yields between slices, and the index must
+ * not change in the meantime.
  */
 export function* sortIdsByKey(index: KeyIndex, from = 0): Generator<void, Uint32Array> {
   const { table } = index;
-  const { count, prefix } = yield* countAndPrefix(index, from);
-  let ids = new Uint32Array(count);
-  let heads = new Float64Array(count);
-  for (let id = from, at = 0; id < table.idBound; id++) {
-    if (id % GRAIN === 0) yield;
-    if (table.address(id) === 0) continue;
-    ids[at] = id;
-    heads[at++] = headOf(index, id, prefix);
-  }
-  for (let from = 0; from < count; from += GRAIN) {
-    sortRuns(index, ids, heads, from, Math.min(from + GRAIN, count));
-    yield;
-  }
-  let toIds = new Uint32Array(count);
-  let toHeads = new Float64Array(count);
-  for (let width = RUN_LENGTH; width < count; width *= 2) {
-    for (let from = 0; from < count; from += 2 * width) {
-      const middle = Math.min(from + width, count);
-      const end = Math.min(from + 2 * width, count);
-      let left = from;
-      for (let to = from; to < end; to += GRAIN) {
-        const until = Math.min(to + GRAIN, end);
-        left = merge(index, ids, heads, toIds, toHeads, left, middle, middle + to - left, end, to, until);
-        if (until % GRAIN === 0 || until === count) yield;
-      }
-    }
-    [ids, toIds] = [toIds, ids];
-    [heads, toHeads] = [toHeads, heads];
-  }
-  return ids;
-}
-
-/** Returns the number of used ids and the length of their keys' common prefix. */
-function* countAndPrefix(index: KeyIndex, from: number): Generator<void, { count: number; prefix: number }> {
-  const { arena, table } = index;
+  const used = new Uint32Array(Math.max(0, table.idBound - from));
   let count = 0;
-  let prefix = 0;
-  let first: Uint8Array = new Uint8Array(0);
-  let firstAt = 0;
   for (let id = from; id < table.idBound; id++) {
     if (id % GRAIN === 0) yield;
+    if (table.address(id) !== 0) used[count++] = id;
+  }
+  const sort = new HeadSort(index, used.subarray(0, count));
+  yield* sort.run();
+  return sort.ids;
+}
+
+/** The ids at `[start, end)`, whose keys agree in their first `depth` bytes. */
+type Group = readonly [start: number, end: number, depth: number];
+
+class HeadSort {
+  readonly ids: Uint32Array;
+  readonly #heads: Float64Array;
+  /** A merge writes here, and is then copied back. */
+  readonly #mergedIds: Uint32Array;
+  readonly #mergedHeads: Float64Array;
+  readonly #index: KeyIndex;
+  readonly #groups: Group[];
+  #work = 0;
+
+  constructor(index: KeyIndex, ids: Uint32Array) {
+    this.#index = index;
+    this.ids = ids;
+    this.#heads = new Float64Array(ids.length);
+    this.#mergedIds = new Uint32Array(ids.length);
+    this.#mergedHeads = new Float64Array(ids.length);
+    this.#groups = ids.length > 1 ? [[0, ids.length, 0]] : [];
+  }
+
+  *run(): Generator<void, void> {
+    for (let group = this.#groups.pop(); group !== undefined; group = this.#groups.pop()) {
+      const [start, end, depth] = group;
+      let prefix = this.#index.table.keyLength(this.ids[start]!);
+      yield* this.#inSlices(start + 1, end, (from, to) => {
+        prefix = this.#commonPrefix(this.ids[start]!, from, to, depth, prefix);
+      });
+      yield* this.#inSlices(start, end, (from, to) => this.#sortRuns(from, to, prefix));
+      for (let width = RUN_LENGTH; width < end - start; width *= 2) yield* this.#mergeRuns(start, end, width);
+      let first = start;
+      yield* this.#inSlices(start + 1, end, (from, to) => {
+        for (let at = from; at < to; at++) {
+          if (this.#heads[at] === this.#heads[first]) continue;
+          if (at - first > 1) this.#groups.push([first, at, prefix + HEAD_BYTES]);
+          first = at;
+        }
+      });
+      if (end - first > 1) this.#groups.push([first, end, prefix + HEAD_BYTES]);
+    }
+  }
+
+  *#inSlices(start: number, end: number, work: (from: number, to: number) => void): Generator<void, void> {
+    for (let from = start; from < end; from += GRAIN) {
+      const to = Math.min(from + GRAIN, end);
+      work(from, to);
+      if (this.#isSliceOver(to - from)) yield;
+    }
+  }
+
+  #isSliceOver(work: number): boolean {
+    this.#work += work;
+    if (this.#work < GRAIN) return false;
+    this.#work = 0;
+    return true;
+  }
+
+  /** Shortens `prefix` to what the keys at `[from, to)` have in common with the key `first`. */
+  #commonPrefix(first: number, from: number, to: number, depth: number, prefix: number): number {
+    const { arena, table } = this.#index;
+    const firstBuf = arena.segmentOf(table.address(first));
+    const firstAt = arena.offsetOf(table.address(first));
+    for (let i = from; i < to && prefix > depth; i++) {
+      const id = this.ids[i]!;
+      const buf = arena.segmentOf(table.address(id));
+      const at = arena.offsetOf(table.address(id));
+      prefix = Math.min(prefix, table.keyLength(id));
+      for (let k = depth; k < prefix; k++) if (buf[at + k] !== firstBuf[firstAt + k]) prefix = k;
+    }
+    return prefix;
+  }
+
+  #headOf(id: number, prefix: number): number {
+    const { arena, table } = this.#index;
     const address = table.address(id);
-    if (address === 0) continue;
     const buf = arena.segmentOf(address);
-    const at = arena.offsetOf(address);
-    const length = table.keyLength(id);
-    if (count++ === 0) {
-      first = buf;
-      firstAt = at;
-      prefix = length;
-      continue;
-    }
-    if (length < prefix) prefix = length;
-    for (let i = 0; i < prefix; i++) if (buf[at + i] !== first[firstAt + i]) prefix = i;
+    const at = arena.offsetOf(address) + prefix;
+    const length = table.keyLength(id) - prefix;
+    let head = 0;
+    for (let i = 0; i < HEAD_BYTES; i++) head = head * 257 + (i < length ? buf[at + i]! + 1 : 0);
+    return head;
   }
-  return { count, prefix };
-}
 
-/** Missing bytes count as zero. That is safe because keys with equal heads are compared in full. */
-function headOf(index: KeyIndex, id: number, prefix: number): number {
-  const { arena, table } = index;
-  const address = table.address(id);
-  const buf = arena.segmentOf(address);
-  const at = arena.offsetOf(address) + prefix;
-  const length = table.keyLength(id) - prefix;
-  let head = 0;
-  for (let i = 0; i < HEAD_BYTES; i++) head = head * 256 + (i < length ? buf[at + i]! : 0);
-  return head;
-}
-
-function sortRuns(index: KeyIndex, ids: Uint32Array, heads: Float64Array, from: number, end: number): void {
-  for (let i = from; i < end; i++) {
-    const id = ids[i]!;
-    const head = heads[i]!;
-    const runStart = i - (i % RUN_LENGTH);
-    let at = i;
-    while (
-      at > runStart &&
-      (heads[at - 1]! > head || (heads[at - 1] === head && index.compareKeys(ids[at - 1]!, id) > 0))
-    ) {
-      ids[at] = ids[at - 1]!;
-      heads[at] = heads[at - 1]!;
-      at--;
+  /** Reads the heads, and sorts each run of them. */
+  #sortRuns(from: number, to: number, prefix: number): void {
+    const { ids } = this;
+    const heads = this.#heads;
+    for (let i = from; i < to; i++) {
+      const id = ids[i]!;
+      const head = this.#headOf(id, prefix);
+      const runStart = i - ((i - from) % RUN_LENGTH);
+      let at = i;
+      for (; at > runStart && heads[at - 1]! > head; at--) {
+        ids[at] = ids[at - 1]!;
+        heads[at] = heads[at - 1]!;
+      }
+      ids[at] = id;
+      heads[at] = head;
     }
-    ids[at] = id;
-    heads[at] = head;
   }
-}
 
-/** Merges into `[to, until)` and returns the position in the left run, which implies the position in the right one. */
-function merge(
-  index: KeyIndex,
-  ids: Uint32Array,
-  heads: Float64Array,
-  toIds: Uint32Array,
-  toHeads: Float64Array,
-  left: number,
-  middle: number,
-  right: number,
-  end: number,
-  to: number,
-  until: number,
-): number {
-  for (; to < until; to++) {
-    let takesLeft = right >= end;
-    if (!takesLeft && left < middle) {
-      const d = heads[left]! - heads[right]!;
-      takesLeft = d < 0 || (d === 0 && index.compareKeys(ids[left]!, ids[right]!) <= 0);
+  /** Merges each two neighbouring runs of that width. */
+  *#mergeRuns(start: number, end: number, width: number): Generator<void, void> {
+    for (let from = start; from + width < end; from += 2 * width) {
+      const middle = from + width;
+      const last = Math.min(middle + width, end);
+      if (this.#heads[middle - 1]! <= this.#heads[middle]!) continue;
+      for (let to = from, left = from; to < last; to += MERGED_AT_ONCE) {
+        const until = Math.min(to + MERGED_AT_ONCE, last);
+        left = this.#merge(left, middle, last, to, until);
+        if (this.#isSliceOver(((until - to) * GRAIN) / MERGED_AT_ONCE)) yield;
+      }
+      for (let to = from; to < last; to += MERGED_AT_ONCE) {
+        const until = Math.min(to + MERGED_AT_ONCE, last);
+        this.#copyBack(to, until);
+        if (until < last) yield;
+      }
     }
-    const source = takesLeft ? left++ : right++;
-    toIds[to] = ids[source]!;
-    toHeads[to] = heads[source]!;
   }
-  return left;
+
+  /** Merges into `[to, until)`, and returns the position in the left run, which implies the position in the right one. */
+  #merge(left: number, middle: number, end: number, to: number, until: number): number {
+    const heads = this.#heads;
+    for (let right = middle + to - left; to < until; to++) {
+      const source = right >= end || (left < middle && heads[left]! <= heads[right]!) ? left++ : right++;
+      this.#mergedIds[to] = this.ids[source]!;
+      this.#mergedHeads[to] = heads[source]!;
+    }
+    return left;
+  }
+
+  #copyBack(from: number, to: number): void {
+    for (let at = from; at < to; at++) {
+      this.ids[at] = this.#mergedIds[at]!;
+      this.#heads[at] = this.#mergedHeads[at]!;
+    }
+  }
 }
