@@ -1,5 +1,5 @@
 /** CRC-32C (Castagnoli, RFC 3720 appendix B.4), slice-by-8. etcd uses it for HashKV, WAL records and snapshots. */
-import { viewOf } from './bytes.js';
+import { copyBytes, viewOf } from './bytes.js';
 
 const TABLES: Uint32Array[] = [];
 for (let k = 0; k < 8; k++) TABLES.push(new Uint32Array(256));
@@ -57,4 +57,36 @@ export function crc32c(bytes: Uint8Array, crc = 0, start = 0, end = bytes.length
   }
   for (; i < end; i++) c = T0[(c ^ bytes[i]!) & 255]! ^ (c >>> 8);
   return ~c >>> 0;
+}
+
+/** A longer piece is not worth copying. */
+const GATHERED_PIECE_BYTES_MAX = 2048;
+const GATHERED_BYTES = 32 * 1024;
+
+/** The checksum of many pieces. Short ones are gathered first, because a call of native code costs more than copying them. */
+export class RunningCrc32c {
+  readonly #gathered = new Uint8Array(GATHERED_BYTES);
+  #length = 0;
+  #crc = 0;
+
+  add(bytes: Uint8Array, start = 0, end = bytes.length): void {
+    const isLong = end - start > GATHERED_PIECE_BYTES_MAX;
+    if (isLong || this.#length + end - start > GATHERED_BYTES) this.#flush();
+    if (isLong) {
+      this.#crc = crc32c(bytes, this.#crc, start, end);
+    } else {
+      copyBytes(this.#gathered, this.#length, bytes, start, end);
+      this.#length += end - start;
+    }
+  }
+
+  get value(): number {
+    this.#flush();
+    return this.#crc;
+  }
+
+  #flush(): void {
+    this.#crc = crc32c(this.#gathered, this.#crc, 0, this.#length);
+    this.#length = 0;
+  }
 }

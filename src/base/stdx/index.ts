@@ -42,7 +42,7 @@ export {
   successorOf,
   viewOf,
 } from './bytes.js';
-export { crc32c, type NativeCrc, useNativeCrc32c } from './crc32c.js';
+export { crc32c, type NativeCrc, RunningCrc32c, useNativeCrc32c } from './crc32c.js';
 export { DamageError, untilDamage } from './damage.js';
 export { fileText, NOT_TEXT } from './file-text.js';
 export {

@@ -1,4 +1,4 @@
-import { crc32c } from '../../base/stdx/index.js';
+import { RunningCrc32c } from '../../base/stdx/index.js';
 import {
   HASHED_AT_ONCE_BYTES,
   HASHED_BYTES_PER_DELETE,
@@ -34,13 +34,13 @@ export class HashPass {
   /** Keys up to this id are not live at the hashed revision. Infinity once the search is over. */
   #searchedId = Number.POSITIVE_INFINITY;
   #seq = 0;
-  /** Valid once {@link step} has returned true. */
-  hash = crc32c(TABLE_NAME);
+  readonly #crc = new RunningCrc32c();
   /** The work so far, in deletions. */
   work = 0;
 
   constructor(state: StoreState, revision: number, compactRevision: number) {
     this.#state = state;
+    this.#crc.add(TABLE_NAME);
     this.#record = new LogRecord(state, false);
     this.revision = revision;
     this.compactRevision = compactRevision;
@@ -48,6 +48,11 @@ export class HashPass {
     if (compactRevision < 0) return;
     if (revision < state.revision) this.#searchedId = 0;
     else if (state.keyCount === 0) this.#liveAt = compactRevision;
+  }
+
+  /** Valid once {@link step} has returned true. */
+  get hash(): number {
+    return this.#crc.value;
   }
 
   /** Searches for a key that is live at the hashed revision. Returns true once the search is over. */
@@ -92,7 +97,7 @@ export class HashPass {
     const keyEnd = putRevisionKey(this.#key, 0, log.main, log.sub, log.isDelete);
     const record = this.#record.load(seq);
     const end = record.isDelete ? record.start + keyFieldBytes(record.keyEnd - record.keyStart) : record.end;
-    this.hash = crc32c(this.#key, this.hash, 0, keyEnd);
-    this.hash = crc32c(record.buf, this.hash, record.start, end);
+    this.#crc.add(this.#key, 0, keyEnd);
+    this.#crc.add(record.buf, record.start, end);
   }
 }

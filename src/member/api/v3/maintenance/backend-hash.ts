@@ -4,19 +4,23 @@
  * view, in slices.
  */
 
-import { crc32c, encodeUtf8 } from '../../../../base/stdx/index.js';
+import { encodeUtf8, RunningCrc32c } from '../../../../base/stdx/index.js';
 import { type BackendSnapshot, TABLES, TableScan } from '../../../../store/mvcc/index.js';
 import { isAppliedRecord, isIdentityRecord } from '../../../../store/state-machine/index.js';
 
 export class BackendHash {
   readonly #view: BackendSnapshot;
   readonly #scans = TABLES.map((table) => new TableScan(table));
-  /** Valid once {@link step} has returned true. */
-  hash = 0;
+  readonly #crc = new RunningCrc32c();
 
   constructor(view: BackendSnapshot) {
     this.#view = view;
-    this.hash = crc32c(encodeUtf8(TABLES[0]));
+    this.#crc.add(encodeUtf8(TABLES[0]));
+  }
+
+  /** Valid once {@link step} has returned true. */
+  get hash(): number {
+    return this.#crc.value;
   }
 
   /** Processes at most `recordsMax` records. Returns true when the hash is complete. It may be interrupted. */
@@ -25,14 +29,15 @@ export class BackendHash {
     let left = recordsMax;
     const isOver = scan.resume(this.#view, (key, value) => {
       if (!isAppliedRecord(scan.table, key) && !isIdentityRecord(scan.table, key)) {
-        this.hash = crc32c(value, crc32c(key, this.hash));
+        this.#crc.add(key);
+        this.#crc.add(value);
       }
       return --left > 0;
     });
     if (!isOver) return false;
     this.#scans.shift();
     const [next] = this.#scans;
-    if (next !== undefined) this.hash = crc32c(encodeUtf8(next.table), this.hash);
+    if (next !== undefined) this.#crc.add(encodeUtf8(next.table));
     return next === undefined;
   }
 }
