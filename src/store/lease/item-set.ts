@@ -68,12 +68,14 @@ export class ItemSet implements Iterable<number> {
 
   /** The numbers as they are now, read in slices, between which the set may change. */
   copy(): Generator<undefined, Uint32Array, unknown> {
-    const few = Uint32Array.from(this.#few ?? []);
+    const items = new Uint32Array(this.#size);
+    let count = 0;
+    for (const item of this.#few ?? []) items[count++] = item;
     const pages = [...(this.#pages ?? [])].map(([number, page]): [number, Uint32Array] => [
       number,
       page.slice(),
     ]);
-    return readPages(pages, pages.length === 0 ? few : new Uint32Array(this.#size));
+    return readPages(pages, items);
   }
 }
 

@@ -7,7 +7,14 @@ import {
   StateMachineFixture,
   TERM,
 } from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { decodeLatin1, encodeUtf8, equalBytes, joinPieces, Prng } from '../../base/stdx/index.js';
+import {
+  compareBytes,
+  decodeLatin1,
+  encodeUtf8,
+  equalBytes,
+  joinPieces,
+  Prng,
+} from '../../base/stdx/index.js';
 import {
   encodeLeaseKeys,
   LeaseCheckpoint,
@@ -17,6 +24,7 @@ import {
   LeaseRevokeRequest,
   LeaseRevokeResponse,
   LeaseTimes,
+  LeaseTimeToLiveResponse,
   type MessageType,
   RequestKind,
 } from '../../rpc/wire/index.js';
@@ -225,13 +233,13 @@ test('the keys of a lease are listed in slices as they were at the beginning', (
     const { lessor } = machine;
     for (const id of [7n, 8n]) lessor.grant(id, 60);
     const change = (): void => {
-      const key = encodeUtf8(`k${prng.below(15_000)}`);
+      const key = encodeUtf8(`k${prng.below(40_000)}`);
       store.begin();
       if (prng.chance(0.3)) store.deleteRange(key, 0, key.length, key, 0, 0);
       else store.put(key, 0, key.length, key, 0, key.length, prng.pick([7n, 7n, 7n, 8n, 0n]));
       store.end();
     };
-    for (let i = 0; i < 30_000; i++) change();
+    for (let i = 0; i < 60_000; i++) change();
     for (let round = 0; round < 5; round++) {
       const lease = lessor.get(7n)!;
       const expected = keysOfLease(store, lease);
@@ -241,7 +249,7 @@ test('the keys of a lease are listed in slices as they were at the beginning', (
       assert.equal(step.done, false);
       for (; step.done !== true; step = work.next()) {
         for (let i = prng.below(50); i > 0; i--) change();
-        if (prng.chance(0.03)) store.compact(prng.chance(0.5) ? revision : store.revision);
+        if (prng.chance(0.4)) store.compact(prng.chance(0.5) ? revision : store.revision);
         // New keys reuse the ids of removed ones.
         store.compactSome(10_000);
         if (!store.isFlushingInParts) void store.flush(() => {});
@@ -252,8 +260,9 @@ test('the keys of a lease are listed in slices as they were at the beginning', (
         continue;
       }
       lists++;
+      const { keys } = LeaseTimeToLiveResponse.decode(joinPieces(step.value));
       assert.ok(
-        equalBytes(joinPieces(step.value), encodeLeaseKeys(expected)),
+        equalBytes(encodeLeaseKeys(keys.toSorted(compareBytes)), encodeLeaseKeys(expected)),
         `seed ${seed}, round ${round}`,
       );
     }

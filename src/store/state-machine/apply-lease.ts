@@ -85,7 +85,7 @@ function* sortedKeys(store: Store, { items }: Lease): Slices<Uint32Array> {
 }
 
 /**
- * Lists the keys now attached to a lease, in order, as the fields of a LeaseTimeToLiveResponse. The state may change
+ * Lists the keys now attached to a lease, unsorted as in etcd, as the fields of a LeaseTimeToLiveResponse. The state may change
  * between slices. If a compaction or a snapshot has released key ids, this returns undefined and must be restarted.
  */
 export function* listLeaseKeys(
@@ -111,7 +111,7 @@ function* listKeys(store: Store, lease: Lease): Slices<readonly Piece[]> {
     pieces.out.bytesFieldAlways(LEASE_KEY_FIELD, buf, start, end);
   };
   let left = KEYS_LISTED_AT_ONCE;
-  for (const id of yield* sortedKeys(store, lease)) {
+  for (const id of yield* lease.items.copy()) {
     store.showKey(id, write);
     if (--left > 0) continue;
     left = KEYS_LISTED_AT_ONCE;

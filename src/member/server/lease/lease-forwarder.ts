@@ -25,7 +25,7 @@ export interface LeaseTimeToLive {
   readonly ttl: number;
   /** 0 if there is no such lease. */
   readonly grantedTtl: number;
-  /** The keys in ascending order, encoded as fields of a LeaseTimeToLiveResponse. Empty unless requested. */
+  /** The keys in no particular order, encoded as fields of a LeaseTimeToLiveResponse. Empty unless requested. */
   readonly keys: readonly Piece[];
 }
 

@@ -404,7 +404,7 @@ test('a long list of keys takes several iterations, and restarts after a compact
   const { store } = f.state;
   f.lead();
   f.grant(1n, 60);
-  const keys = Array.from({ length: 10_000 }, (_, i) => encodeUtf8(`k${String(i).padStart(5, '0')}`));
+  const keys = Array.from({ length: 20_000 }, (_, i) => encodeUtf8(`k${String(i).padStart(5, '0')}`));
   const put = (key: Uint8Array): void => {
     store.begin();
     store.put(key, 0, key.length, key, 0, 0, 1n);

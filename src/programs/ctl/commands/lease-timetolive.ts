@@ -1,3 +1,4 @@
+import { compareBytes } from '../../../base/stdx/index.js';
 import type { LeaseTimeToLiveResponse } from '../../../rpc/wire/index.js';
 import { goQuoted } from '../../tool/go-text.js';
 import { arrayJson, bytesJson } from '../../tool/json.js';
@@ -20,7 +21,8 @@ export const leaseTimeToLive: Command = {
     const id = parseLeaseId(text);
     const keys = call.is('keys');
     const client = await call.connect();
-    const response = await orFail(client.rpc.lease.timeToLive({ id, keys }), 2);
+    const unsorted = await orFail(client.rpc.lease.timeToLive({ id, keys }), 2);
+    const response = { ...unsorted, keys: unsorted.keys.toSorted(compareBytes) };
     const { header, ttl, grantedTtl } = response;
     const json = (): string =>
       leaseJson(header, {
