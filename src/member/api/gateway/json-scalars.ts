@@ -85,7 +85,20 @@ for (const [letter, value] of Object.entries({
 function bytesOf(text: Uint8Array): Uint8Array | undefined {
   const out = allocateBytes(Math.floor((text.length * 3) / 4));
   let [length, digits, padding, flags, pending] = [0, 0, 0, 0, 0];
-  for (let i = 0; i < text.length; i++) {
+  // The usual groups of four digits are decoded whole.
+  for (; digits + 4 <= text.length; digits += 4) {
+    const a = BASE64[text[digits]!]!;
+    const b = BASE64[text[digits + 1]!]!;
+    const c = BASE64[text[digits + 2]!]!;
+    const d = BASE64[text[digits + 3]!]!;
+    if ((a | b | c | d) >= Base64.PADDING) break;
+    flags |= a | b | c | d;
+    const bits = ((a & 63) << 18) | ((b & 63) << 12) | ((c & 63) << 6) | (d & 63);
+    out[length++] = bits >> 16;
+    out[length++] = bits >> 8;
+    out[length++] = bits;
+  }
+  for (let i = digits; i < text.length; i++) {
     const value = BASE64[text[i]!]!;
     if (value === Base64.LINE_END) continue;
     if (value === Base64.PADDING) padding++;

@@ -2,6 +2,7 @@
  * Finds the end of a JSON value in bytes that arrive in pieces. Syntax errors use the texts of Go's encoding/json,
  * which is what etcd's clients see. Each byte is scanned once, however the value is split.
  */
+import { plainEnd } from './json-string.js';
 import { JSON_DEPTH_MAX } from './limits.js';
 
 const State = {
@@ -99,7 +100,7 @@ export class JsonScanner {
     while (at < end) {
       const c = bytes[at]!;
       if (this.#state === State.STRING && c !== QUOTE && c !== BACKSLASH && c >= SPACE) {
-        at++;
+        at = plainEnd(bytes, at + 1, end);
         continue;
       }
       if (!isSpace(c)) this.#hasBegun = true;

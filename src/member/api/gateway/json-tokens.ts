@@ -11,6 +11,7 @@ import {
   isUtf8,
 } from '../../../base/stdx/index.js';
 import { integerOf, isInWord } from './json-number.js';
+import { plainEnd } from './json-string.js';
 
 /** The request's JSON is wrong. */
 export class JsonError extends Error {
@@ -172,7 +173,8 @@ export class JsonTokens {
   }
 
   #checkUtf8(): void {
-    if (!isUtf8(this.#bytes, this.start, this.end)) throw this.syntaxError('invalid UTF-8 in string');
+    const rest = plainEnd(this.#bytes, this.start + 1, this.end);
+    if (!isUtf8(this.#bytes, rest, this.end)) throw this.syntaxError('invalid UTF-8 in string');
   }
 
   /** Returns false if the end has not arrived. */
@@ -181,7 +183,7 @@ export class JsonTokens {
     let at = this.end;
     while (at < bytes.length && bytes[at] !== QUOTE) {
       if (bytes[at] !== BACKSLASH) {
-        at++;
+        at = plainEnd(bytes, at + 1, bytes.length);
         continue;
       }
       const length = escapeBytesAt(bytes, at);
