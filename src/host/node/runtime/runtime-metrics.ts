@@ -54,8 +54,9 @@ function addressSpaceLimit(): number {
 function networkBytes(): { readonly received: number; readonly sent: number } {
   let received = 0;
   let sent = 0;
-  const octets = /^IpExt: (\d.*)$/m.exec(readProc('/proc/self/net/netstat'))?.[1]?.split(' ');
-  const names = /^IpExt: ([A-Z].*)$/m.exec(readProc('/proc/self/net/netstat'))?.[1]?.split(' ');
+  const table = readProc('/proc/self/net/netstat');
+  const octets = /^IpExt: (\d.*)$/m.exec(table)?.[1]?.split(' ');
+  const names = /^IpExt: ([A-Z].*)$/m.exec(table)?.[1]?.split(' ');
   if (octets !== undefined && names !== undefined) {
     received = Number(octets[names.indexOf('InOctets')] ?? 0);
     sent = Number(octets[names.indexOf('OutOctets')] ?? 0);

@@ -128,16 +128,12 @@ export class CallMetrics {
       'Number of messages sent to clients.',
       each(({ sent }) => sent),
     );
-    out.series(
+    out.countersBy(
       'grpc_server_handled_total',
-      'counter',
       'Number of completed RPCs, by status code.',
-      methods.flatMap(({ labels, counters }) =>
-        CODE_NAMES.map((code, at): [Labels, number] => [
-          { grpc_code: code, ...labels },
-          counters.handled[at]!,
-        ]),
-      ),
+      'grpc_code',
+      CODE_NAMES,
+      methods.map(({ labels, counters }) => [labels, counters.handled]),
     );
     out.histograms(
       'grpc_server_handling_seconds',

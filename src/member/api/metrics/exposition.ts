@@ -45,6 +45,24 @@ export class Exposition {
     this.#add(name, type, help, text);
   }
 
+  /** Counters with one further label, which comes first. Each sample has a count for each of its `values`, which need no escaping. */
+  countersBy(
+    name: string,
+    help: string,
+    label: string,
+    values: readonly string[],
+    samples: Iterable<readonly [Labels, ArrayLike<number>]>,
+  ): void {
+    if (!this.wants(name)) return;
+    const heads = values.map((value) => `${name}{${label}="${value}",`);
+    let text = '';
+    for (const [labels, counts] of samples) {
+      const tail = `${labelPairs(labels)}} `;
+      for (let i = 0; i < heads.length; i++) text += `${heads[i]}${tail}${numberText(counts[i]!)}\n`;
+    }
+    this.#add(name, 'counter', help, text);
+  }
+
   histogram(name: string, help: string, histogram: BucketHistogram): void {
     this.histograms(name, help, [[{}, histogram]]);
   }
@@ -69,19 +87,23 @@ export class Exposition {
   }
 }
 
+const boundTexts = new WeakMap<Float64Array, readonly string[]>();
+
 function histogramText(name: string, labels: Labels, histogram: BucketHistogram): string {
   const { bounds, counts, sum } = histogram;
   const inner = labelPairs(labels);
-  const before = inner === '' ? '' : `${inner},`;
+  const head = `${name}_bucket{${inner === '' ? '' : `${inner},`}le="`;
+  const tails = boundTexts.get(bounds) ?? Array.from(bounds, (bound) => `${numberText(bound)}"} `);
+  boundTexts.set(bounds, tails);
   let text = '';
   let count = 0;
   for (let i = 0; i < bounds.length; i++) {
     count += counts[i]!;
-    text += `${name}_bucket{${before}le="${numberText(bounds[i]!)}"} ${numberText(count)}\n`;
+    text += `${head}${tails[i]}${numberText(count)}\n`;
   }
   count += counts[bounds.length]!;
   const braces = inner === '' ? '' : `{${inner}}`;
-  text += `${name}_bucket{${before}le="+Inf"} ${numberText(count)}\n`;
+  text += `${head}+Inf"} ${numberText(count)}\n`;
   return `${text}${name}_sum${braces} ${numberText(sum)}\n${name}_count${braces} ${numberText(count)}\n`;
 }
 
