@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { makeCertificate } from '../../../../tests/support/fixtures/node/certificate-fixture.js';
 import { TestAuthority } from '../../../../tests/support/harness/pki.js';
@@ -38,7 +39,6 @@ test('a bundle full of authorities of one name costs a bounded number of signatu
   const others = await Promise.all(
     Array.from({ length: SIGNATURE_CHECKS_MAX }, () => makeCertificate('CN=same', [])),
   );
-  const { readFileSync } = await import('node:fs');
   const leaf = read(readFileSync((await signer.issue()).cert, 'utf8'));
   const judge = (count: number): string | undefined => {
     const pool = new AuthorityPool([
@@ -49,4 +49,16 @@ test('a bundle full of authorities of one name costs a bounded number of signatu
   };
   assert.equal(judge(SIGNATURE_CHECKS_MAX - 1), undefined);
   assert.match(judge(SIGNATURE_CHECKS_MAX) ?? '', /signature check attempts limit reached/);
+});
+
+test('a signature that was verified before does not stand in for trust or validity', async () => {
+  const read = (pem: string) => parseCertificate(new X509Certificate(pem));
+  const [signer, namesake] = [await TestAuthority.make('CN=same'), await TestAuthority.make('CN=same')];
+  const leaf = read(readFileSync((await signer.issue()).cert, 'utf8'));
+  const trusted = new AuthorityPool([read(signer.pem)]);
+  const judge = (pool: AuthorityPool, nowMs: number) =>
+    verificationProblem([leaf], pool, { purpose: 'server' }, nowMs);
+  assert.equal(judge(trusted, Date.now()), undefined);
+  assert.match(judge(new AuthorityPool([read(namesake.pem)]), Date.now())!, /unknown authority/);
+  assert.match(judge(trusted, leaf.validToMs + 1)!, /has expired/);
 });

@@ -134,6 +134,9 @@ function isIn(chain: Chain, issuer: ParsedCertificate): boolean {
   );
 }
 
+/** The issuer whose signature was last verified. Unlike trust and validity, a signature does not change. */
+const signers = new WeakMap<ParsedCertificate, ParsedCertificate>();
+
 function signingProblem(certificate: ParsedCertificate, issuer: ParsedCertificate): string | undefined {
   const { basicConstraints, version, maySignCertificates } = issuer;
   // Certificates before version 3 cannot say that they are an authority's.
@@ -141,9 +144,12 @@ function signingProblem(certificate: ParsedCertificate, issuer: ParsedCertificat
   if (!isAuthority || !maySignCertificates) {
     return 'x509: invalid signature: parent certificate cannot sign this kind of certificate';
   }
+  if (signers.get(certificate) === issuer) return undefined;
   const problem = certificate.signatureProblem ?? keyProblem(issuer.source);
   if (problem !== undefined) return problem;
-  return certificate.source.verify(issuer.source.publicKey) ? undefined : 'x509: verification error';
+  if (!certificate.source.verify(issuer.source.publicKey)) return 'x509: verification error';
+  signers.set(certificate, issuer);
+  return undefined;
 }
 
 /** Each authority that names usages allows no other one below it. */

@@ -36,3 +36,7 @@ export const STUCK_OUTPUT_CHECK_MS = 250;
 
 /** The error of the oldest handshake, which makes room for a new one. */
 export const TOO_MANY_HANDSHAKES = 'too many handshakes in progress';
+
+/** So many of the peers' certificates are kept in parsed form, if they are no larger than usual. */
+export const PARSED_CERTIFICATES_MAX = 64;
+export const PARSED_BYTES_MAX = 4096;

@@ -7,7 +7,7 @@ import type { AuthorityPool } from './authority-pool.js';
 import { certificatesIn } from './certificate-message.js';
 import { type Expectation, keyProblem, verificationProblem } from './chain.js';
 import { CAN_TAP, type HandshakeTap } from './handshake-tap.js';
-import { SHOWN_RSA_BITS_MAX } from './limits.js';
+import { PARSED_BYTES_MAX, PARSED_CERTIFICATES_MAX, SHOWN_RSA_BITS_MAX } from './limits.js';
 import { type ParsedCertificate, parseCertificate } from './parsed-certificate.js';
 
 /** The leaf comes first. Empty if the peer presented none. */
@@ -18,31 +18,43 @@ export const NO_CERTIFICATE_COMPRESSION = CAN_TAP ? 2 ** 34 : 0;
 
 /** To be called once, when the handshake is complete. Throws for unreadable certificates. */
 export function shownCertificates(socket: TLSSocket, tap: HandshakeTap): ShownCertificates {
-  return chainOf(socket, tap).map((each) => {
-    const bits = each.publicKey.asymmetricKeyDetails?.modulusLength ?? 0;
-    if (bits > SHOWN_RSA_BITS_MAX) {
-      throw new Error(`tls: certificate contains an RSA key larger than ${SHOWN_RSA_BITS_MAX} bits`);
-    }
-    try {
-      return parseCertificate(each);
-    } catch (error) {
-      throw new Error(`tls: failed to parse certificate: ${(error as Error).message}`);
-    }
-  });
+  return chainOf(socket, tap).map(parseOnce);
+}
+
+/** The same peers connect again and again, and OpenSSL is slow to decode a key. The map has the last used at its end. */
+const parsed = new Map<string, ParsedCertificate>();
+
+function parseOnce(raw: Buffer): ParsedCertificate {
+  const der = raw.toString('latin1');
+  const certificate = parsed.get(der) ?? parseShown(new X509Certificate(pemOf(raw)));
+  parsed.delete(der);
+  if (der.length <= PARSED_BYTES_MAX) parsed.set(der, certificate);
+  if (parsed.size > PARSED_CERTIFICATES_MAX) parsed.delete(parsed.keys().next().value!);
+  return certificate;
+}
+
+function parseShown(source: X509Certificate): ParsedCertificate {
+  const bits = source.publicKey.asymmetricKeyDetails?.modulusLength ?? 0;
+  if (bits > SHOWN_RSA_BITS_MAX)
+    throw new Error(`tls: certificate contains an RSA key larger than ${SHOWN_RSA_BITS_MAX} bits`);
+  try {
+    return parseCertificate(source);
+  } catch (error) {
+    throw new Error(`tls: failed to parse certificate: ${(error as Error).message}`);
+  }
 }
 
 /**
  * `getPeerX509Certificate()` leaks every certificate after the first, and `getPeerCertificate(true)` omits some, so those are
  * read from the handshake (decision 4). The leaf always comes from OpenSSL, which has checked that the peer has its key.
  */
-function chainOf(socket: TLSSocket, tap: HandshakeTap): X509Certificate[] {
+function chainOf(socket: TLSSocket, tap: HandshakeTap): Buffer[] {
   const input = tap();
   const others = input && certificatesIn(input, socket.getCipher().standardName)?.slice(1);
-  if (others !== undefined && others.length > 0)
-    return [socket.getPeerCertificate().raw, ...others].map((der) => new X509Certificate(pemOf(der)));
-  const chain: X509Certificate[] = [];
+  if (others !== undefined && others.length > 0) return [socket.getPeerCertificate().raw, ...others];
+  const chain: Buffer[] = [];
   for (let each = socket.getPeerX509Certificate(); each !== undefined; each = each.issuerCertificate)
-    chain.push(each);
+    chain.push(each.raw);
   return chain;
 }
 
