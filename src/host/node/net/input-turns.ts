@@ -6,8 +6,6 @@ import { realImmediate } from '../runtime/deferred-work.js';
 
 /** An iteration under ordinary load takes a few milliseconds, and a request needs several iterations. */
 export const TURN_MS = 20;
-/** Node.js accepts one connection in an iteration, so the turns pause for up to this long while connections arrive. */
-const ACCEPTING_MS_MAX = 50;
 /** A turn that has taken too long is followed by up to this many iterations without one. */
 const RESTS_MAX = 8;
 /** The most connections that get their turn in one iteration. */
@@ -24,8 +22,6 @@ export class InputTurns {
   #startedAt: number | undefined;
   #isFollowing = false;
   #restsLeft = 0;
-  #hasAccepted = false;
-  #acceptingSince: number | undefined;
 
   constructor(now = (): number => performance.now()) {
     this.#now = now;
@@ -38,10 +34,6 @@ export class InputTurns {
     this.#startedAt = this.#now();
     this.#follow();
     return true;
-  }
-
-  noteAccepted(): void {
-    this.#hasAccepted = true;
   }
 
   wait(input: WaitingInput): void {
@@ -58,16 +50,11 @@ export class InputTurns {
     const now = this.#now();
     const turns = Math.floor((now - (this.#startedAt ?? now)) / TURN_MS);
     this.#restsLeft = turns > 1 ? Math.min(RESTS_MAX, turns) : Math.max(0, this.#restsLeft - 1);
-    this.#acceptingSince = this.#hasAccepted ? (this.#acceptingSince ?? now) : undefined;
-    const rests =
-      this.#restsLeft > 0 || now - (this.#acceptingSince ?? Number.NEGATIVE_INFINITY) < ACCEPTING_MS_MAX;
-    if (!rests) this.#acceptingSince = undefined;
     this.#startedAt = undefined;
-    this.#hasAccepted = false;
     this.#isFollowing = this.#waiting.size > 0;
     if (!this.#isFollowing) return;
     // Each has an immediate of its own, so that the ticks and promises that it leaves count towards the time.
-    for (let n = rests ? 0 : Math.min(TURNS_MAX, this.#waiting.size); n > 0; n--)
+    for (let n = this.#restsLeft > 0 ? 0 : Math.min(TURNS_MAX, this.#waiting.size); n > 0; n--)
       realImmediate(this.#serveNext);
     realImmediate(this.#endIteration);
   };

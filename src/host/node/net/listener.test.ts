@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { connect, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import koffi from 'koffi';
 import { eventually } from '../../../../tests/support/harness/wait.js';
@@ -50,4 +51,26 @@ test("a client's socket has etcd's TCP keepalive and no timeout", {
     },
     { isOn: 1, idle: 30, interval: 15, probes: 9, timeout: 0 },
   );
+});
+
+test('a crowd is accepted in a few event-loop iterations, and each connection works', {
+  skip: process.platform !== 'linux' && 'it needs accept4',
+}, async (t) => {
+  const COUNT = 200;
+  const acceptedIn: number[] = [];
+  let iteration = 0;
+  const count = (): void => {
+    iteration++;
+    if (acceptedIn.length < COUNT) setImmediate(count);
+  };
+  const greet = { ...HANG_UP, onHttp1: (socket: Socket) => void socket.resume().end(socket.remoteAddress!) };
+  const listener = await listenClient({ host: '127.0.0.1', port: 0 }, greet, undefined, () => {
+    return acceptedIn.push(iteration) > 0;
+  });
+  t.after(() => listener.close());
+  const crowd = Array.from({ length: COUNT }, () => connect(listener.port, '127.0.0.1'));
+  count();
+  for (const socket of crowd) socket.write('GET / HTTP/1.1\r\n\r\n');
+  assert.deepEqual(new Set(await Promise.all(crowd.map((socket) => text(socket)))), new Set(['127.0.0.1']));
+  assert.ok(new Set(acceptedIn).size <= 8, `it took ${new Set(acceptedIn).size} iterations`);
 });

@@ -3,9 +3,9 @@
 import { createServer, type Socket } from 'node:net';
 import { type ConnectionHandlers, chooseProtocol, chooseSecurity } from '../http/protocol-choice.js';
 import { TlsAcceptor, type TlsAcceptorOptions } from '../tls/acceptor.js';
+import { acceptBacklog } from './accept-backlog.js';
 import { bind, type ListenTarget } from './bind-address.js';
 import { noteIdle } from './idle-connections.js';
-import { inputTurns } from './input-turns.js';
 import type { ConnectionSide } from './open-connections.js';
 import { hostPort } from './socket-address.js';
 import { CLIENT_KEEPALIVE } from './tcp-keepalive.js';
@@ -77,13 +77,14 @@ export async function listenClient(
     chooseSecurity(socket, silenceMs, { onPlain, onSecure, onGone: decided });
     socket.resume();
   };
-  // A connection that waits must buffer nothing, and TLS reads the socket itself.
-  const server = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
+  const take = (socket: Socket): void => {
     socket.setKeepAlive(keepAlive);
-    inputTurns.noteAccepted();
     if (admit(socket, () => serve(socket))) serve(socket);
     else if (!socket.destroyed) undecided.add(socket.once('close', () => undecided.delete(socket)));
-  });
+  };
+  // A connection that waits must buffer nothing, and TLS reads the socket itself.
+  const server = createServer({ noDelay: true, pauseOnConnect: true }, take);
+  acceptBacklog(server, take);
   await bind(server, target).catch((error) => {
     acceptor?.close();
     throw error;
