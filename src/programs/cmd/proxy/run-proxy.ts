@@ -7,6 +7,7 @@ import type { LogSink } from '../../../base/platform/index.js';
 import { withoutPasswords } from '../../../base/stdx/index.js';
 import { guardMemory } from '../../../host/node/runtime/memory-guard.js';
 import { followPlan } from '../../../host/node/runtime/memory-limit.js';
+import { paceOldGeneration } from '../../../host/node/runtime/old-generation.js';
 import { boundYoungGeneration } from '../../../host/node/runtime/young-generation.js';
 import { notifyServiceManager } from '../../../host/node/service-manager.js';
 import { showSourcesInCrashes } from '../../../host/node/source-lines.js';
@@ -51,6 +52,7 @@ export async function runProxy([name, ...argv]: readonly string[]): Promise<void
 async function start(settings: Settings, run: Program['run']): Promise<void> {
   const plan = followPlan();
   boundYoungGeneration(() => plan().youngHalfBytes);
+  paceOldGeneration(() => plan().memoryBytes);
   guardMemory(plan);
   const level = settings.isOn('debug') ? 'debug' : 'info';
   const { log } = openReadableLog(

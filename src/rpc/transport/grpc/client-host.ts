@@ -291,6 +291,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
       if (call.paused) call.notePausedInput(end - start);
       else this.#connection.windows.consume(call, end - start);
       this.#deliver(call, call.assembler);
+      if (!call.paused) call.assembler.expectRest();
       this.#inviteRest(call, call.assembler);
     }
     if (endStream) this.#complete(call, Status.INTERNAL, 'server closed the stream without sending trailers');
