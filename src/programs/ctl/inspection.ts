@@ -54,7 +54,7 @@ export function separatorOf(call: Call): Uint8Array {
 
 /** Shows bytes on one line, with nothing that a terminal would act on. */
 export function shown(call: Call, bytes: Uint8Array): string {
-  return call.is('hex') ? hexEscaped(bytes) : printable(decodeLossless(bytes));
+  return call.is('hex') ? hexEscaped(bytes).toString() : printable(decodeLossless(bytes));
 }
 
 export function noteIfRestricted(call: Call, restricted: boolean): void {

@@ -1,5 +1,6 @@
 /** Byte strings as Go prints them. */
-import { rawBytes } from './raw-text.js';
+import { isUtf8 } from 'node:buffer';
+import { rawBytes, rawText } from './raw-text.js';
 
 const SHORT: Readonly<Record<string, string>> = {
   '\x07': '\\a',
@@ -15,43 +16,37 @@ const SHORT: Readonly<Record<string, string>> = {
 
 /** Puts the value in double quotes, and escapes anything that is not printable text. */
 export function goQuoted(value: Uint8Array | string): string {
-  const bytes = Buffer.from(value as Uint8Array);
-  let quoted = '"';
-  for (let at = 0; at < bytes.length;) {
-    const character = characterAt(bytes, at);
-    if (character === undefined) {
-      quoted += `\\x${hexByte(bytes[at]!)}`;
-      at++;
-    } else {
-      quoted += escaped(character);
-      at += Buffer.byteLength(character);
-    }
+  const text = typeof value === 'string' ? value.toWellFormed() : textOf(value);
+  // This matches all but printable ASCII, and the quote and the backslash.
+  return `"${text.replace(/[^ !#-[\]-~]/gu, escaped)}"`;
+}
+
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+
+const textOf = (bytes: Uint8Array): string => (isUtf8(bytes) ? decoder.decode(bytes) : rawText(bytes));
+
+const HEX_DIGITS = Buffer.from('0123456789abcdef');
+
+/** `\x66\x6f\x6f`, in ASCII. */
+export function hexEscaped(bytes: Uint8Array): Buffer {
+  const out = Buffer.allocUnsafe(4 * bytes.length);
+  for (let i = 0, at = 0; i < bytes.length; i++) {
+    out[at++] = 0x5c;
+    out[at++] = 0x78;
+    out[at++] = HEX_DIGITS[bytes[i]! >> 4]!;
+    out[at++] = HEX_DIGITS[bytes[i]! & 15]!;
   }
-  return `${quoted}"`;
-}
-
-/** `\x66\x6f\x6f` */
-export function hexEscaped(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => `\\x${hexByte(byte)}`).join('');
-}
-
-function characterAt(bytes: Buffer, at: number): string | undefined {
-  const first = bytes[at]!;
-  if (first < 0x80) return String.fromCharCode(first);
-  const length = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : 2;
-  const text = bytes.toString('utf8', at, at + length);
-  return text.length <= 2 && Buffer.byteLength(text) === length && bytes.indexOf(text, at) === at
-    ? text
-    : undefined;
+  return out;
 }
 
 function escaped(character: string): string {
   const short = SHORT[character];
   if (short !== undefined) return short;
+  const code = character.codePointAt(0)!;
+  // A lone surrogate stands for a byte that is not UTF-8.
+  if (code < 0x80 || (code >= 0xdc80 && code <= 0xdcff)) return `\\x${hexByte(code & 0xff)}`;
   // This pattern is kept inside the function, because V8 is slow to compile these classes on first use.
   if (/^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u.test(character)) return character;
-  const code = character.codePointAt(0)!;
-  if (code < 0x80) return `\\x${hexByte(code)}`;
   return code < 0x10000
     ? `\\u${code.toString(16).padStart(4, '0')}`
     : `\\U${code.toString(16).padStart(8, '0')}`;

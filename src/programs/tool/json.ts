@@ -5,15 +5,31 @@
 import { Kind, type MessageField, type MessageType } from '../../rpc/wire/index.js';
 
 export function messageJson<T>(type: MessageType<T>, value: T): string {
+  let json = '';
+  for (const part of messageJsonParts(type, value)) json += part;
+  return json;
+}
+
+/** The JSON of a long list may not fit into one string. */
+export function* messageJsonParts<T>(type: MessageType<T>, value: T): Generator<string> {
   const record = value as Record<string, unknown>;
-  const members: string[] = [];
+  let before = '{';
   for (const field of type.fields) {
     const member = record[field.property];
     if (member === undefined || (field.oneof === undefined && isDefault(member))) continue;
-    const json = `${jsonText(field.protoName)}:${fieldJson(field, member)}`;
-    members.push(field.oneof === undefined ? json : `${jsonText(capitalised(field.oneof))}:{${json}}`);
+    const name = `"${field.protoName}":`;
+    if (field.repeated) {
+      const items = member as readonly unknown[];
+      for (const [i, item] of items.entries())
+        yield (i === 0 ? `${before}${name}[` : ',') + valueJson(field, item);
+      yield ']';
+    } else {
+      const json = name + valueJson(field, member);
+      yield before + (field.oneof === undefined ? json : `"${capitalised(field.oneof)}":{${json}}`);
+    }
+    before = ',';
   }
-  return `{${members.join(',')}}`;
+  yield before === ',' ? '}' : '{}';
 }
 
 /** Keys that are written by hand around messages. */
@@ -35,12 +51,7 @@ export function jsonText(text: string): string {
 }
 
 export function bytesJson(bytes: Uint8Array): string {
-  return `"${Buffer.from(bytes).toString('base64')}"`;
-}
-
-function fieldJson(field: MessageField, value: unknown): string {
-  if (!field.repeated) return valueJson(field, value);
-  return arrayJson((value as readonly unknown[]).map((item) => valueJson(field, item)));
+  return `"${bytes.toBase64()}"`;
 }
 
 function valueJson(field: MessageField, value: unknown): string {

@@ -1,33 +1,54 @@
-/** Buffers output and writes it in one piece. Keys and values are written as raw bytes. */
+/** Buffers output and writes it in large pieces. Keys and values are written as raw bytes. */
+import { ByteWriter } from '../../base/stdx/index.js';
+
 const CHUNK_BYTES_MAX = 1 << 20;
+/** Short texts are joined up to this length, because each encoding has a fixed cost. */
+const TEXT_LENGTH_MAX = 1 << 14;
+const LINE_FEED = 0x0a;
 
 export class Output {
   readonly #stream: NodeJS.WritableStream;
-  #parts: Uint8Array[] = [];
-  #length = 0;
+  #bytes = new ByteWriter();
+  /** It follows the bytes. */
+  #text = '';
 
   constructor(stream: NodeJS.WritableStream) {
     this.#stream = stream;
   }
 
   write(...parts: readonly (string | Uint8Array)[]): void {
-    for (const part of parts) {
-      const bytes = typeof part === 'string' ? Buffer.from(part) : part;
-      this.#parts.push(bytes);
-      this.#length += bytes.length;
-    }
-    if (this.#length > CHUNK_BYTES_MAX) this.flush();
+    for (const part of parts) this.#add(part);
   }
 
   line(...parts: readonly (string | Uint8Array)[]): void {
-    this.write(...parts, '\n');
+    for (const part of parts) this.#add(part);
+    if (this.#text === '') this.#bytes.byte(LINE_FEED);
+    else this.#text += '\n';
   }
 
   flush(): void {
-    if (this.#length === 0) return;
-    const bytes = Buffer.concat(this.#parts);
-    this.#parts = [];
-    this.#length = 0;
+    this.#encodeText();
+    const bytes = this.#bytes.view();
+    if (bytes.length === 0) return;
+    // The stream may keep the bytes until its reader is ready.
+    this.#bytes = new ByteWriter(bytes.length > CHUNK_BYTES_MAX ? 2 * CHUNK_BYTES_MAX : undefined);
     this.#stream.write(bytes);
+  }
+
+  #add(part: string | Uint8Array): void {
+    if (this.#bytes.len > CHUNK_BYTES_MAX) this.flush();
+    if (typeof part === 'string') {
+      this.#text += part;
+      if (this.#text.length > TEXT_LENGTH_MAX) this.#encodeText();
+    } else {
+      this.#encodeText();
+      this.#bytes.raw(part);
+    }
+  }
+
+  #encodeText(): void {
+    if (this.#text === '') return;
+    this.#bytes.raw(Buffer.from(this.#text));
+    this.#text = '';
   }
 }

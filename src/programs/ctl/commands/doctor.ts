@@ -23,7 +23,7 @@ export const doctor: Command = {
     const findings = diagnose(facts);
     const gaps = gapsOf(facts, hashes);
     const view = reportView({ facts, findings, gaps, lineOf: (command) => call.lineOf(command) });
-    if (call.is('json')) call.say(view.json!(false));
+    if (call.is('json')) call.say(view.json());
     else call.print(view);
     if (findings.length === 0) return;
     const hasErrors = findings.some(({ severity }) => severity === 'error');

@@ -50,7 +50,7 @@ export interface Report {
   readonly lineOf: (command: string) => string;
 }
 
-export function reportView(report: Report): View {
+export function reportView(report: Report): View & { readonly json: () => string } {
   return { simple: (out) => writeReport(out, report), json: () => reportJson(report) };
 }
 

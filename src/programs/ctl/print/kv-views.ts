@@ -14,7 +14,7 @@ import { field, headerFields, kvFields } from './fields.js';
 import { messageFormats, type View } from './view.js';
 
 function pair(out: Output, { key, value }: KeyValue, isHex: boolean, valueOnly = false): void {
-  const shown = (bytes: Uint8Array): string | Uint8Array => (isHex ? hexEscaped(bytes) : bytes);
+  const shown = (bytes: Uint8Array): Uint8Array => (isHex ? hexEscaped(bytes) : bytes);
   if (!valueOnly) out.line(shown(key));
   out.line(shown(value));
 }

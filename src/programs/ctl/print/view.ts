@@ -2,7 +2,7 @@
 
 import type { MessageType } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
-import { messageJson } from '../../tool/json.js';
+import { messageJsonParts } from '../../tool/json.js';
 import type { Output } from '../../tool/output.js';
 import { renderTable } from '../../tool/table.js';
 
@@ -12,7 +12,7 @@ export type Format = (typeof FORMATS)[number];
 export interface View {
   /** `isHex`: byte strings as `\x66\x6f`. */
   simple(out: Output, isHex: boolean): void;
-  readonly json?: (isHex: boolean) => string;
+  readonly json?: (isHex: boolean) => string | Generator<string>;
   readonly fields?: (out: Output) => void;
   readonly table?: () => { headers: readonly string[]; rows: readonly (readonly string[])[] };
   readonly protobuf?: () => Uint8Array;
@@ -20,7 +20,7 @@ export interface View {
 
 /** The formats that follow from the message itself. */
 export function messageFormats<T>(type: MessageType<T>, value: T): Required<Pick<View, 'json' | 'protobuf'>> {
-  return { json: () => messageJson(type, value), protobuf: () => type.toBytes(value) };
+  return { json: () => messageJsonParts(type, value), protobuf: () => type.toBytes(value) };
 }
 
 export function checkFormat(format: string): asserts format is Format {
@@ -32,7 +32,9 @@ export function printView(format: Format, isHex: boolean, view: View, out: Outpu
   if (format === 'simple') {
     view.simple(out, isHex);
   } else if (format === 'json' && view.json !== undefined) {
-    out.line(view.json(isHex));
+    const json = view.json(isHex);
+    for (const part of typeof json === 'string' ? [json] : json) out.write(part);
+    out.line();
   } else if (format === 'fields' && view.fields !== undefined) {
     view.fields(out);
   } else if (format === 'table' && view.table !== undefined) {
