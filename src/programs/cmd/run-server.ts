@@ -1,18 +1,21 @@
 /** The server as a program: its log, its shutdown signals and its exit code. */
 
+import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { MemoryPlan } from '../../base/memory/index.js';
 import { must } from '../../base/stdx/index.js';
 import type { ResolvedFlags } from '../../host/config/resolved-flags.js';
 import type { ServerConfig } from '../../host/config/server-config.js';
+import { layoutOf } from '../../host/data-dir/takeover/layout.js';
 import { restartOnDatabaseFault } from '../../host/embed/database-fault.js';
 import { Server } from '../../host/embed/server.js';
 import { JsonLog, LogOutputError } from '../../host/node/json-log.js';
 import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.js';
+import { chooseMarkingThreads } from '../../host/node/runtime/marking-threads.js';
 import { guardMemory } from '../../host/node/runtime/memory-guard.js';
 import { followPlan } from '../../host/node/runtime/memory-limit.js';
 import { paceOldGeneration } from '../../host/node/runtime/old-generation.js';
-import { postponeOptimizer } from '../../host/node/runtime/optimizer.js';
+import { postponeOptimizer, skipOptimizerFor } from '../../host/node/runtime/optimizer.js';
 import { returnSpareMemory } from '../../host/node/runtime/spare-memory.js';
 import { boundYoungGeneration } from '../../host/node/runtime/young-generation.js';
 import { notifyServiceManager } from '../../host/node/service-manager.js';
@@ -42,14 +45,25 @@ function openLog(config: ServerConfig, flags: ResolvedFlags): ReturnType<typeof 
   }
 }
 
+/** The start reports why a database cannot be read. */
+function databaseBytes({ dataDir }: ServerConfig): number {
+  try {
+    return statSync(layoutOf(dataDir).backendPath).size;
+  } catch {
+    return 0;
+  }
+}
+
 /** Makes V8 and the allocator follow the plan. */
 function tuneRuntime(config: ServerConfig, server: Server): void {
   const withoutMember = followPlan(config.memoryLimitBytes);
   const plan = (): MemoryPlan => server.memoryPlan ?? withoutMember();
   boundYoungGeneration(() => plan().youngHalfBytes);
   paceOldGeneration(() => plan().memoryBytes);
+  chooseMarkingThreads();
   returnSpareMemory();
   guardMemory(plan);
+  skipOptimizerFor(databaseBytes(config));
 }
 
 /** Resolves once the member serves. The process exits on a signal or a fatal error. */

@@ -5,10 +5,10 @@
 
 import { openSync, readSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import type { MemoryPlan } from '../../../base/memory/index.js';
 import { limitFreeBlocks, listenToActivity } from '../../../base/stdx/index.js';
 import { systemAllocator } from './allocator.js';
+import { exposeGc } from './collections.js';
 import { anonymousBytes } from './memory-limit.js';
 
 const MIB = 1024 * 1024;
@@ -89,10 +89,9 @@ export function prepareProcess(): GuardedProcess | undefined {
   const text = Buffer.alloc(4096);
   const usedBytes = (): number =>
     anonymousBytes(text.toString('latin1', 0, readSync(fd, text, 0, text.length, 0)));
-  setFlagsFromString('--expose-gc');
   // Otherwise dead buffers would be freed only some time after the collection.
   setFlagsFromString('--no-concurrent-array-buffer-sweeping');
-  const gc = runInNewContext('gc') as (options?: object) => void;
+  const gc = exposeGc();
   const allocator = systemAllocator();
   allocator?.mapFrom(MMAP_BYTES_MIN);
   const collect = (isThorough = false): void => {

@@ -3,8 +3,8 @@
  * load would mark it every 40,000 log entries. It allows a large one four times its size, whatever else is in the memory
  * (docs/decisions/0003-young-generation.md).
  */
-import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { onMajorCollection } from './collections.js';
 import { anonymousBytes } from './memory-limit.js';
 import { nodeOptions } from './node-options.js';
 import { promptCollection } from './spare-memory.js';
@@ -64,9 +64,7 @@ export function paceOldGeneration(memoryBytes: () => number): void {
     look();
     promptCollection();
   };
-  const collections = new PerformanceObserver((list) => {
-    const entries = list.getEntries() as readonly { readonly detail?: { readonly kind?: number } }[];
-    if (!entries.some(({ detail }) => detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR)) return;
+  onMajorCollection(() => {
     const now = performance.now();
     const givenBytes = roomBytes;
     roomBytes = roomAfter(roomBytes, now - markedAt);
@@ -76,6 +74,5 @@ export function paceOldGeneration(memoryBytes: () => number): void {
     if (percent > 0 && Math.max(roomBytes, givenBytes) > ROOM_BYTES_MIN)
       burstEnd = setTimeout(endBurst, 2 * MARKING_INTERVAL_MS).unref();
   });
-  collections.observe({ entryTypes: ['gc'] });
   look();
 }

@@ -20,15 +20,21 @@ test('the optimizer is due at a high request rate, however little CPU time the p
   assert.equal(need.isDue(at(2000, 600, 76_000)), true);
 });
 
-test('this V8 optimizes nothing after the call, and does again under load', () => {
+test('this V8 optimizes nothing for a small store or a quiet member, and does again later', () => {
   const program = `
-    import { postponeOptimizer } from '${new URL('./optimizer.js', import.meta.url).href}';
+    import { postponeOptimizer, skipOptimizerFor } from '${new URL('./optimizer.js', import.meta.url).href}';
     const OPTIMIZED = 8;
     const becomesOptimized = (step) => {
       let sum = 0;
       for (let i = 0; i < 200_000; i++) sum = step(sum, i);
       return (%GetOptimizationStatus(step) & OPTIMIZED) !== 0;
     };
+    skipOptimizerFor(2 ** 30);
+    console.log(becomesOptimized((a, b) => a | b));
+    skipOptimizerFor(2 ** 20);
+    console.log(becomesOptimized((a, b) => a & b));
+    await new Promise((resolve) => setTimeout(resolve, 2100));
+    console.log(becomesOptimized((a, b) => (a - b) | 0));
     let cpuMs = 0;
     process.cpuUsage = () => ({ user: cpuMs * 1000, system: 0 });
     postponeOptimizer(() => 0);
@@ -51,7 +57,7 @@ test('this V8 optimizes nothing after the call, and does again under load', () =
     [...flags, '--input-type=module', '--eval', program],
     { encoding: 'utf8' },
   );
-  assert.deepEqual([stdout, stderr], ['false\ntrue\n', '']);
+  assert.deepEqual([stdout, stderr], ['true\nfalse\ntrue\nfalse\ntrue\n', '']);
 });
 
 test('a function that became hot while the optimizer was off is fully optimized later', () => {

@@ -15,6 +15,10 @@ const BUSY_CORES = 0.7;
 const BUSY_OPERATIONS_PER_MS = 2;
 /** After this much CPU time, optimized code would have saved several times its cost. */
 const DELAY_CPU_MS = 10_000;
+const OPTIMIZED_BYTES_MIN = 64 * 2 ** 20;
+const SKIPPED_MS = 2000;
+
+let skipping: NodeJS.Timeout | undefined;
 
 /** The totals of the process at one time. */
 export interface Usage {
@@ -48,7 +52,8 @@ export class OptimizerNeed {
 
 /** Call this after the start, which needs optimized code to load a large store. Options given to Node.js are left alone. */
 export function postponeOptimizer(countOperations: () => number): void {
-  if (/--(no-?)?(opt|turbofan|jitless)\b/.test(nodeOptions())) return;
+  if (isChosen()) return;
+  clearTimeout(skipping);
   const usage = (): Usage => {
     const { user, system } = process.cpuUsage();
     return { atMs: performance.now(), cpuMs: (user + system) / 1000, operations: countOperations() };
@@ -56,13 +61,29 @@ export function postponeOptimizer(countOperations: () => number): void {
   const need = new OptimizerNeed(usage());
   const check = (): void => {
     if (!need.isDue(usage())) return;
-    setFlagsFromString('--turbofan');
+    turnOn();
     collections.disconnect();
     clearInterval(timer);
   };
   const collections = new PerformanceObserver(check);
   collections.observe({ entryTypes: ['gc'] });
   const timer = setInterval(check, CHECK_MS).unref();
+  turnOff();
+}
+
+/** Call this before a store of that size is read whole. A small one is read before the optimized code has paid for itself. */
+export function skipOptimizerFor(storeBytes: number): void {
+  if (storeBytes >= OPTIMIZED_BYTES_MIN || isChosen()) return;
+  turnOff();
+  // Longer work may follow, such as a snapshot that arrives before the member serves.
+  skipping = setTimeout(turnOn, SKIPPED_MS).unref();
+}
+
+const turnOn = (): void => setFlagsFromString('--turbofan');
+
+const isChosen = (): boolean => /--(no-?)?(opt|turbofan|jitless)\b/.test(nodeOptions());
+
+function turnOff(): void {
   // Without this, what V8's middle tier compiles meanwhile would never count its calls, and so never be optimized.
   setFlagsFromString('--force-emit-interrupt-budget-checks');
   setFlagsFromString('--no-turbofan');
