@@ -53,7 +53,7 @@ const WITHOUT_HIDDEN_MEMBERS = {
   },
 };
 
-const PROGRAMS = { quoinutl: 'programs/cmd/quoinutl', 'quoin-bench': 'programs/cmd/quoin-bench' };
+const PROGRAMS = { 'quoin-bench': 'programs/cmd/quoin-bench' };
 /** bin/quoin needs `debugger` before the program is there. */
 const MEMBER = { quoin: 'programs/cmd/quoin', debugger: 'host/node/runtime/debugger' };
 /** line-tables.mjs replaces the source maps by tables. */
@@ -113,6 +113,15 @@ const TOOL_OUTPUT = {
     ],
   },
 };
+const UTILITY = { quoinutl: 'programs/cmd/quoinutl' };
+/** The commands on snapshot files are precompiled, because a disaster waits for them. */
+const UTILITY_OUTPUT = {
+  ...MEMBER_OUTPUT,
+  chunkFileNames: 'utility/[name].cjs',
+  codeSplitting: {
+    groups: [{ name: 'utility', test: /[\\/]utl[\\/](?:run-utl|commands[\\/](?:hashkv|snapshot-\w+))\.js$/ }],
+  },
+};
 /** The importable modules, by their name after `quoin/`. */
 export const FACES = {
   index: 'programs/exports/server',
@@ -136,6 +145,7 @@ export async function bundlePrograms(root) {
     await build(root, fresh, input, { ...ES_OUTPUT, ...WITH_LINE_TABLES });
     await bundleMember(root, fresh);
     await bundleTool(root, fresh);
+    await bundleUtility(root, fresh);
   });
 }
 
@@ -162,6 +172,14 @@ async function bundleTool(root, folder) {
   return modules;
 }
 
+async function bundleUtility(root, folder) {
+  const modules = await build(root, folder, inputsOf(root, UTILITY, 'js'), UTILITY_OUTPUT, [], {
+    moduleSideEffects: (id) => id.includes('node_modules'),
+  });
+  await compile(root, join(folder, 'utility/utility.cjs'));
+  return modules;
+}
+
 /**
  * Builds everything that is published, adding the CommonJS library, its types, and the third-party licences.
  */
@@ -170,7 +188,8 @@ export async function bundlePackage(root) {
     const faces = inputsOf(root, FACES, 'js');
     const esm = { ...ES_OUTPUT, ...WITH_LINE_TABLES };
     const modules = await build(root, fresh, { ...inputsOf(root, PROGRAMS, 'js'), ...faces }, esm);
-    modules.push(...(await bundleMember(root, fresh)), ...(await bundleTool(root, fresh)));
+    for (const bundle of [bundleMember, bundleTool, bundleUtility])
+      modules.push(...(await bundle(root, fresh)));
     await build(root, fresh, faces, { ...COMMON_JS_OUTPUT, ...WITH_LINE_TABLES });
     await bundleTypes(root, fresh, FACES);
     copyTypesForCommonJs(fresh);

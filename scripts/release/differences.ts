@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesBelow, run, sha256OfFile } from './tools.js';
 
-const CODE_CACHE = /\/dist\/package\/(member\/member|shared\/tool-start)\.cjs\.v8$/;
+const CODE_CACHE = /\/dist\/package\/(member\/member|utility\/utility|shared\/tool-start)\.cjs\.v8$/;
 
 const lines = (text: string): string[] => text.split('\n').filter((line) => line !== '');
 

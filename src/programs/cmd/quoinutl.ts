@@ -13,4 +13,6 @@ quietLmdbErrors();
 loadNativeChecksums();
 // When invoked through a link named `etcdutl`, the tool behaves as that program.
 const isEtcdutl = /^etcdutl(\.\w+)?$/.test(basename(process.argv[1] ?? ''));
-process.exitCode = await runUtl(process.argv.slice(2), isEtcdutl ? 'etcdutl' : 'quoinutl');
+void runUtl(process.argv.slice(2), isEtcdutl ? 'etcdutl' : 'quoinutl').then((code) => {
+  process.exitCode = code;
+});

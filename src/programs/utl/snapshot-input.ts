@@ -1,16 +1,17 @@
 /** Opens a snapshot file argument, and verifies its trailing hash and its structure. */
-import { createHash } from 'node:crypto';
 import type { Progress } from '../../base/platform/index.js';
 import { FileBoltSource } from '../../host/node/fs/bolt-source.js';
 import { isLmdbFileStart } from '../../host/node/lmdb/check.js';
+import { skipOptimizerFor } from '../../host/node/runtime/optimizer.js';
 import { BoltFile, CorruptBoltError } from '../../store/bolt/index.js';
+import { SnapshotError } from '../../store/formats/index.js';
+import { CorruptStoreError } from '../../store/mvcc/index.js';
 import { CommandError } from '../tool/command-error.js';
 import { fileProblem } from '../tool/file-problem.js';
 
 const HASH_BYTES = 32;
 /** Databases are whole pages, and pages multiples of this: what remains is a hash or damage. */
 const SECTOR_BYTES = 512;
-const READ_BYTES = 4 * 1024 * 1024;
 
 /** `required` rejects a file without a hash, `if-present` accepts one, and `skip` ignores the hash. */
 export type HashCheck = 'required' | 'if-present' | 'skip';
@@ -18,7 +19,9 @@ export type HashCheck = 'required' | 'if-present' | 'skip';
 /** Opens the file; `operation` is what the message about a missing one begins with. */
 export function openSnapshot(path: string, operation: 'open' | 'stat'): FileBoltSource {
   try {
-    return new FileBoltSource(path);
+    const source = new FileBoltSource(path);
+    skipOptimizerFor(source.sizeBytes);
+    return source;
   } catch (error) {
     throw new CommandError(`${operation} ${path}: ${fileProblem(error)}`);
   }
@@ -52,7 +55,8 @@ export function checkedBoltFile(source: FileBoltSource, check: HashCheck, progre
 
 /** The command's error for damage that was found on reading; other errors as they are. */
 export function integrityError(error: unknown): unknown {
-  if (!(error instanceof CorruptBoltError)) return error;
+  const kinds = [CorruptBoltError, CorruptStoreError, SnapshotError];
+  if (!(error instanceof Error && kinds.some((kind) => error instanceof kind))) return error;
   return new CommandError(`snapshot file integrity check failed. 1 errors found.\n${error.message}`);
 }
 
@@ -63,12 +67,8 @@ function checkHash(source: FileBoltSource, check: HashCheck): void {
     return;
   }
   const contentBytes = sizeBytes - HASH_BYTES;
-  const hash = createHash('sha256');
-  for (let at = 0; at < contentBytes; at += READ_BYTES) {
-    hash.update(source.read(at, Math.min(READ_BYTES, contentBytes - at)));
-  }
   const expected = source.read(contentBytes, HASH_BYTES);
-  const found = hash.digest();
+  const found = source.sha256(contentBytes);
   if (!found.equals(expected)) {
     throw new CommandError(`expected sha256 [${expected.join(' ')}], got [${[...found].join(' ')}]`);
   }

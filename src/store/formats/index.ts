@@ -34,6 +34,7 @@ export { v2StoreOf } from './entry/v2-store.js';
 export { readV2Store, type V2Store } from './entry/v2-store-reader.js';
 export { KEY_BUCKET } from './snapshot/buckets.js';
 export { clusterVersionOf } from './snapshot/cluster-version.js';
+export { hashOfFile, type KeysHash } from './snapshot/file-hash.js';
 export { KeyRecords } from './snapshot/key-records.js';
 export { SnapshotError } from './snapshot/snapshot-error.js';
 export {

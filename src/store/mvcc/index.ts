@@ -33,6 +33,7 @@ export type { IndexCursor } from './index-cursor.js';
 export type { ImageWriter } from './index-image/image-writer.js';
 export type { IndexImages } from './index-image/index-images.js';
 export type { LeaseChangeListener } from './lease-listener.js';
+export { LiveRecords } from './live-records.js';
 export { Loads } from './loads.js';
 export { RangePage } from './range/range-page.js';
 export type { RangeStatus, SortOrder, SortTarget } from './range/range-query.js';

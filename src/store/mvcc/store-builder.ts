@@ -58,6 +58,24 @@ export class StoreBuilder {
     this.#options = options;
   }
 
+  /** A builder that only checks the records. */
+  static checker(backend: Backend): StoreBuilder {
+    const builder = new StoreBuilder(backend, { hashSeed: 1 });
+    builder.postpone();
+    return builder;
+  }
+
+  /**
+   * Makes all checks of a start, but builds no index.
+   *
+   * @throws CorruptStoreError if no store wrote the backend's records.
+   */
+  static check(backend: Backend): void {
+    const builder = StoreBuilder.checker(backend);
+    builder.addRest();
+    builder.#marksIn(backend);
+  }
+
   /**
    * Discards the index, because there is not enough memory for both it and the index in use. Further records are only
    * checked, and the store reads them from its backend once it has released its own index.
@@ -144,10 +162,17 @@ export class StoreBuilder {
   finish(meta: BackendReader): StoreParts {
     while (this.load());
     const state = this.#state;
+    const { scheduled, finished } = this.#marksIn(meta);
+    const compaction = new Compaction(state);
+    if (scheduled >= 0) compaction.resume(scheduled, finished);
+    return { state, compaction, images: new IndexImages(state, compaction, this.#image?.entries) };
+  }
+
+  #marksIn(meta: BackendReader): { scheduled: number; finished: number } {
     const scheduled = metaRevision(meta, SCHEDULED_COMPACT_KEY);
     const finished = metaRevision(meta, FINISHED_COMPACT_KEY);
     // A compaction always keeps a record of its newest revision.
-    if (scheduled > state.revision) {
+    if (scheduled > this.#state.revision) {
       throw new CorruptStoreError(
         'the meta table marks a compaction beyond the newest record of the key table',
       );
@@ -157,9 +182,7 @@ export class StoreBuilder {
         'the meta table marks a compaction as finished that it does not mark as scheduled',
       );
     }
-    const compaction = new Compaction(state);
-    if (scheduled >= 0) compaction.resume(scheduled, finished);
-    return { state, compaction, images: new IndexImages(state, compaction, this.#image?.entries) };
+    return { scheduled, finished };
   }
 
   *#loadIndex(): Generator<void, void> {
@@ -194,6 +217,7 @@ export class StoreBuilder {
     if (!isDelete && (fields.modRevision !== main || fields.version === 0)) {
       throw new MalformedError('the KeyValue has a different revision');
     }
+    state.revision = main;
     if (this.#isPostponed) return;
     const hash = index.hash(value, fields.keyStart, fields.keyEnd);
     let id = index.findHashed(hash, value, fields.keyStart, fields.keyEnd);

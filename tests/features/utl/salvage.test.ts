@@ -184,7 +184,7 @@ describe('salvage', { skip: skipWithoutServer('quoin') }, () => {
       { entries: 'committed', disablesAuth: false },
       (records) => {
         values = valuesIn(records);
-        writeSnapshotFile(records, join(dir, 'salvaged.db'));
+        writeSnapshotFile(records, join(dir, 'salvaged.db'), { log() {} });
       },
     );
     const named = new Set([...report.lostKeys, ...report.uncertainKeys]);

@@ -84,7 +84,7 @@ export async function installSnapshotFile(
   try {
     const file = new BoltFile(source);
     for (const _ of file.check());
-    const backend = await openDatabase(databasePath);
+    const backend = await openDatabase(databasePath, { mayPack: () => true });
     revision = await importFile(file, backend, options).finally(() => backend.close());
   } finally {
     source.close();

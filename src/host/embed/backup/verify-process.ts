@@ -24,7 +24,9 @@ const DAMAGE_SHOWN_MAX = 10;
 /** The tool is next to the bundle that this file has become a part of, or in the compiled sources. */
 function toolPath(): string {
   const here = import.meta.url === undefined ? '' : dirname(fileURLToPath(import.meta.url));
-  const paths = ['.', '..', '../../../programs/cmd'].map((folder) => join(here, folder, 'quoinutl.js'));
+  const paths = ['quoinutl.cjs', '../quoinutl.cjs', '../../../programs/cmd/quoinutl.js'].map((name) =>
+    join(here, name),
+  );
   const path = here === '' ? undefined : paths.find((each) => existsSync(each));
   if (path === undefined)
     throw new BackupError('quoinutl, which verifies the backup, is not installed next to the server');

@@ -35,7 +35,12 @@ export class ReadAhead {
   }
 
   #readWhole(offset: number, length: number): Uint8Array {
-    const bytes = new Uint8Array(length);
+    return this.fill(new Uint8Array(Buffer.allocUnsafeSlow(length).buffer), offset);
+  }
+
+  /** Reads into the caller's buffer, and returns it. */
+  fill(bytes: Uint8Array, offset: number): Uint8Array {
+    const { length } = bytes;
     let got = 0;
     while (got < length) {
       const count = readSync(this.#descriptor(), bytes, got, length - got, offset + got);

@@ -39,8 +39,6 @@ import { RootPages } from './root-pages.js';
 import { LmdbSnapshot } from './snapshot.js';
 import { LmdbTrees } from './trees.js';
 
-const { open } = loadPackage<typeof import('lmdb')>('lmdb');
-
 const MAX_READERS = 1024;
 const NOTHING = (): void => {};
 /** For a key that comes after all others of its table. */
@@ -150,6 +148,7 @@ export class LmdbEnvironment {
    * {@link CorruptBackendError} when the file is damaged.
    */
   static async open(path: string, mode: OpenMode = 'durable'): Promise<LmdbEnvironment> {
+    const { open } = loadPackage<typeof import('lmdb')>('lmdb');
     prepareLmdbFiles(path);
     const isNew = !existsSync(path);
     const needsMode = isNew && !createIfMissing(path);

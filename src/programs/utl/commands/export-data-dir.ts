@@ -186,7 +186,7 @@ function writeEtcdFiles(
 ): void {
   const { appliedIndex: index, appliedTerm: term, confState } = machine;
   const point = { index, term, confState };
-  const fileBytes = writeSnapshotFile(backend, join(snapDir, 'db'), false);
+  const fileBytes = writeSnapshotFile(backend, join(snapDir, 'db'), call.log, false);
   logQuota(etcdQuotaOf(backend), fileBytes, call);
   const { name, content } = newEtcdSnapshot(point, machine.cluster, clusterVersionOf(backend));
   writeDurably(join(snapDir, `${name}.part`), join(snapDir, name), content);

@@ -42,7 +42,7 @@ export const exportSnapshot: Command = {
     try {
       const { machine, backend, entriesLeftOut } = member;
       if (machine.appliedIndex === 0) throw new CommandError(`${folders.path} holds no data yet`);
-      const bytes = writeSnapshotFile(backend, path);
+      const bytes = writeSnapshotFile(backend, path, call.log);
       call.log.log('info', 'exported', {
         path,
         size: bytesText(bytes),

@@ -1,9 +1,7 @@
 /** `hashkv`: the hash of the keys in a snapshot file or a stopped member's data, as a running member would compute it. */
 import { statSync } from 'node:fs';
 import { ToolFlagError } from '../../../base/flags/pflag.js';
-import { importSnapshot } from '../../../store/formats/index.js';
-import { Store } from '../../../store/mvcc/index.js';
-import { MemoryBackend } from '../../../store/storage/index.js';
+import { hashOfFile, type KeysHash } from '../../../store/formats/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { type Call, type Command, flag } from '../command.js';
 import { memberFolders, WAL_DIR_FLAG } from '../data-dir/folders.js';
@@ -31,7 +29,9 @@ export const hashKv: Command = {
 async function hashMember(path: string, call: Call): Promise<void> {
   const member = await StoppedMember.open(await memberFolders(path, call.text('wal-dir')), call);
   try {
-    printHash(member.machine.store, call);
+    const run = member.machine.store.hashKv(call.number('rev'));
+    while (!run.step(RECORDS_PER_STEP));
+    printHash(run, call);
   } finally {
     await member.close();
   }
@@ -39,14 +39,11 @@ async function hashMember(path: string, call: Call): Promise<void> {
 
 async function hashFile(path: string, call: Call): Promise<void> {
   const source = openSnapshot(path, 'stat');
-  const backend = new MemoryBackend();
   try {
-    const file = checkedBoltFile(source, 'if-present');
-    const identity = { clusterId: 0n, memberId: 0n };
-    await importSnapshot(file, backend, { identity, members: [], bumpRevision: 0 });
-    const store = new Store(backend, { hashSeed: 1 });
-    store.restore();
-    printHash(store, call);
+    const { progress } = call.log;
+    const file = checkedBoltFile(source, 'if-present', progress);
+    source.showReads(progress, 'computing the hash', 2);
+    printHash(await hashOfFile(file, call.number('rev')), call);
   } catch (error) {
     throw integrityError(error);
   } finally {
@@ -54,9 +51,8 @@ async function hashFile(path: string, call: Call): Promise<void> {
   }
 }
 
-function printHash(store: Store, call: Call): void {
-  const run = store.hashKv(call.number('rev'));
-  while (!run.step(RECORDS_PER_STEP));
+function printHash(run: KeysHash, call: Call): void {
+  call.log.progress?.clear();
   if (run.status === 'future') throw new CommandError('mvcc: required revision is a future revision');
   if (run.status === 'compacted') throw new CommandError('mvcc: required revision has been compacted');
   printFields(call.format, [

@@ -1,7 +1,7 @@
 /** `restore`: a state from an archive, as the data directory of a new member or as a snapshot file. It only reads the archive. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { timeText } from '../../../base/platform/index.js';
+import { type LogSink, timeText } from '../../../base/platform/index.js';
 import { REVISION_BUMP_MAX } from '../../../host/config/backup.js';
 import { restoreDrafts, restoreFolder } from '../../../host/data-dir/backup/folders.js';
 import { installState } from '../../../host/data-dir/backup/install.js';
@@ -100,7 +100,7 @@ export const restore: Command = {
         return { ...(await write(replay)), summary };
       }).finally(() => progress.clear());
     const { replica, origin, summary } = await (call.isGiven('output')
-      ? restoreWith((replay) => toFile(path, replay))
+      ? restoreWith((replay) => toFile(path, replay, call.log))
       : restoreInto(path, flags.walDir, call.log, (folders, keepMark) =>
           restoreWith((replay) => {
             keepMark();
@@ -140,7 +140,7 @@ async function checkDestination(call: Call, flags: RestoreFlags, path: string): 
     throw new CommandError(`the directory of ${JSON.stringify(path)} does not exist`);
 }
 
-function toFile(path: string, replay: Replay): Promise<Replayed> {
+function toFile(path: string, replay: Replay, log: LogSink): Promise<Replayed> {
   // The name is fixed, so that the next run removes what a killed one has left.
   const workspace = new NodeWorkspace(`${path}.restore.tmp`);
   const cleanUp = (): void => removeTree(workspace.path);
@@ -150,7 +150,7 @@ function toFile(path: string, replay: Replay): Promise<Replayed> {
     const { replica, origin } = await replay(workspace);
     try {
       await (origin.newRevision > origin.revision ? replica.raiseTo(origin.newRevision) : replica.settle());
-      writeSnapshotFile(replica.backend, path);
+      writeSnapshotFile(replica.backend, path, log);
       return { replica, origin };
     } finally {
       await replica.remove();

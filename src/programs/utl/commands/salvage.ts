@@ -49,7 +49,9 @@ export const salvage: Command = {
     try {
       const source = name === '' ? folders : foldersOfCopy(folders, (await findCopy(folders, name)).name);
       call.log.progress?.show('reading the intact records');
-      const report = await salvageMember(source, options, (records) => writeSnapshotFile(records, path));
+      const report = await salvageMember(source, options, (records) =>
+        writeSnapshotFile(records, path, call.log),
+      );
       call.log.progress?.clear();
       console.log(call.format === 'json' ? jsonOf(report) : linesOf(report, path).join('\n'));
     } catch (error) {

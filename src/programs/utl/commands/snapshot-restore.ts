@@ -16,12 +16,11 @@ import { type Database, openDatabase } from '../../../host/data-dir/database.js'
 import { installRestored } from '../../../host/data-dir/restored-log.js';
 import { systemClock } from '../../../host/node/clock.js';
 import { resolveHost } from '../../../host/node/net/host-resolver.js';
-import { systemRandom } from '../../../host/node/random.js';
 import { BootstrapError, type FirstStart, firstStart } from '../../../member/lifecycle/index.js';
 import type { BoltFile } from '../../../store/bolt/index.js';
 import { SnapshotError } from '../../../store/formats/index.js';
 import type { Member } from '../../../store/membership/index.js';
-import { CorruptStoreError, Store } from '../../../store/mvcc/index.js';
+import { CorruptStoreError, StoreBuilder } from '../../../store/mvcc/index.js';
 import type { DataDir } from '../../../store/storage/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
@@ -216,11 +215,11 @@ async function fillDataDir(
   start: FirstStart,
   fill: (backend: Database) => Promise<void>,
 ): Promise<void> {
-  const backend = await openDatabase(join(restoreFolder(folders), 'db'));
+  const backend = await openDatabase(join(restoreFolder(folders), 'db'), { mayPack: () => true });
   try {
     await fill(backend);
-    // Load the data as the server will, so that a failure shows now rather than at startup.
-    new Store(backend, { hashSeed: Math.floor(systemRandom.float() * 2 ** 32) }).restore();
+    // Read the data as the server will, so that a failure shows now rather than at startup.
+    StoreBuilder.check(backend);
   } finally {
     await backend.close();
   }

@@ -29,7 +29,7 @@ export async function withSnapshotOfDatabase(
       'applied-index': index,
       advice: ADVICE,
     });
-    writeSnapshotFile(records, scratchPath, false);
+    writeSnapshotFile(records, scratchPath, log, false);
   } catch (error) {
     if (!(error instanceof DamageError)) throw error;
     throw new CommandError(`${error.message}; a copy of a running member's database may be torn; ${ADVICE}`);

@@ -74,7 +74,9 @@ export class StoppedMember {
     call: Call,
     entries: EntryChoice = 'committed',
   ): Promise<StoppedMember> {
-    return StoppedMember.read(folders, entries, await lockFolders(folders, call, { isReader: true }));
+    const lock = await lockFolders(folders, call, { isReader: true });
+    call.log.progress?.show('reading the data directory');
+    return StoppedMember.read(folders, entries, lock).finally(() => call.log.progress?.clear());
   }
 
   /**

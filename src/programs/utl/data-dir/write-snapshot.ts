@@ -1,6 +1,7 @@
 /** Writes the state to an etcd snapshot file. The file appears complete or not at all. */
 import { createHash } from 'node:crypto';
 import { closeSync, rmSync, writeSync } from 'node:fs';
+import type { LogSink } from '../../../base/platform/index.js';
 import { createFile } from '../../../host/node/fs/owner.js';
 import { publish } from '../../../host/node/fs/publish.js';
 import { SnapshotFileWriter } from '../../../store/formats/index.js';
@@ -15,7 +16,12 @@ const BYTES_PER_STEP = 4 * 1024 * 1024;
  * With `isHashed` the file ends with the hash that distinguishes a snapshot from a database. Returns its
  * size.
  */
-export function writeSnapshotFile(view: BackendReader, path: string, isHashed = true): number {
+export function writeSnapshotFile(
+  view: BackendReader,
+  path: string,
+  { progress }: LogSink,
+  isHashed = true,
+): number {
   const part = `${path}.part`;
   let fd: number;
   try {
@@ -25,13 +31,17 @@ export function writeSnapshotFile(view: BackendReader, path: string, isHashed = 
   }
   try {
     const writer = new SnapshotFileWriter(view);
+    progress?.show('measuring the records');
     while (!writer.measure(RECORDS_PER_STEP));
     const hash = createHash('sha256');
+    let bytes = 0;
     const sink = (page: Uint8Array): void => {
+      bytes += page.length;
       hash.update(page);
       writeWhole(fd, page);
     };
-    while (!writer.write(RECORDS_PER_STEP, BYTES_PER_STEP, sink));
+    while (!writer.write(RECORDS_PER_STEP, BYTES_PER_STEP, sink))
+      progress?.show('writing the file', bytes / writer.fileBytes);
     if (isHashed) writeWhole(fd, hash.digest());
     publish(part, path);
     return writer.fileBytes;
@@ -40,6 +50,7 @@ export function writeSnapshotFile(view: BackendReader, path: string, isHashed = 
     if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
     throw Object.assign(new CommandError(`write ${path}: ${fileProblem(error)}`), { cause: error });
   } finally {
+    progress?.clear();
     closeSync(fd);
   }
 }

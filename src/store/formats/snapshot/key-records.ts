@@ -41,6 +41,12 @@ export function compactionMark(main: number): Uint8Array {
   return mark;
 }
 
+/** Names the record that could not be decoded. Other errors are returned as they are. */
+export function damageOfRecord(main: number, error: unknown): unknown {
+  if (!(error instanceof MalformedError)) return error;
+  return new SnapshotError(`bucket key: the record of revision ${main} is damaged: ${error.message}`);
+}
+
 type KeyRecord = readonly [key: Uint8Array, value: Uint8Array];
 
 export class KeyRecords {
@@ -61,8 +67,7 @@ export class KeyRecords {
     try {
       this.#noteKey(value);
     } catch (error) {
-      if (!(error instanceof MalformedError)) throw error;
-      throw new SnapshotError(`bucket key: the record of revision ${main} is damaged: ${error.message}`);
+      throw damageOfRecord(main, error);
     }
   }
 

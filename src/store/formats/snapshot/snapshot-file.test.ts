@@ -16,9 +16,10 @@ import { Cluster, type Member } from '../../membership/index.js';
 import { type Backend, Store, TABLES } from '../../mvcc/index.js';
 import { LONG_USERS_KEY, Persisted, packRecords } from '../../state-machine/index.js';
 import { MemoryBackend } from '../../storage/index.js';
+import { hashOfFile } from './file-hash.js';
 import { compactionMark } from './key-records.js';
 import { SnapshotError } from './snapshot-error.js';
-import { importSnapshot } from './snapshot-import.js';
+import { importSnapshot, raiseRevision } from './snapshot-import.js';
 import { readSnapshotStatus } from './snapshot-status.js';
 import { SnapshotFileWriter } from './snapshot-writer.js';
 
@@ -158,7 +159,14 @@ test('a snapshot is read back from its file, with any slice size', async () => {
     const steps = readSnapshotStatus(open(file));
     let step = steps.next();
     while (step.done !== true) step = steps.next();
-    assert.ok(step.value.revision <= store.revision && step.value.totalKeys > 8, `seed ${seed}`);
+    assert.ok(step.value.revision <= store.revision, `seed ${seed}`);
+    assert.equal(step.value.totalKeys, store.keyCount, `seed ${seed}`);
+    for (let revision = 0; revision <= store.revision + 1; revision++) {
+      const run = opened(copy).hashKv(revision);
+      while (!run.step(1000));
+      const { status, hash } = await hashOfFile(open(file), revision);
+      assert.deepEqual([status, hash], [run.status, run.hash], `seed ${seed}, revision ${revision}`);
+    }
   }
 });
 
@@ -189,6 +197,15 @@ test('a revision bump keeps the keys, hides all old revisions, and continues aft
     assert.equal(imported.revisionBefore, store.revision, `seed ${seed}`);
     const again = opened(copy);
     assert.deepEqual([again.revision, again.keyCount - 1], [bumped, store.keyCount], `seed ${seed}`);
+    // Nothing is left to compact, and the hash is that of a member that has the history and removes it later.
+    assert.deepEqual([again.historyBytes, again.finishedCompactRevision], [0, bumped], `seed ${seed}`);
+    const whole = new MemoryBackend();
+    await importSnapshot(file, whole, OPTIONS);
+    await whole.commit((tx) => raiseRevision(tx, bumped));
+    assert.equal(hashOf(again), hashOf(opened(whole)), `seed ${seed}`);
+    const twice = new MemoryBackend();
+    await importSnapshot(open(fileOf(copy, 100, 1e6)), twice, { ...OPTIONS, bumpRevision: 5 });
+    opened(twice).validate();
     // The next generation of the file holds as well.
     const next = new MemoryBackend();
     await importSnapshot(open(fileOf(copy, 100, 1e6)), next, OPTIONS);

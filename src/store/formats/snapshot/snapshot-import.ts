@@ -28,6 +28,7 @@ import {
 import { compactionMark, KeyRecords, mainRevisionOf } from './key-records.js';
 import { leaseFromFile, newLeaseFromFile } from './lease-records.js';
 import { IMPORT_BYTES, IMPORT_RECORDS } from './limits.js';
+import { liveRecordsOf } from './live-keys.js';
 import { SnapshotError } from './snapshot-error.js';
 
 export interface ImportOptions {
@@ -98,9 +99,13 @@ export async function copyRecords(
   batch: RecordTarget,
   { bumpRevision = 0, restartsLeases = false, keys = new KeyRecords() }: CopyOptions,
 ): Promise<Imported> {
+  // A bump compacts the whole history, and leaving it out is far cheaper than removing it after the start.
+  const live = bumpRevision > 0 ? liveRecordsOf(file).marks : undefined;
+  let place = 0;
   const convert: RecordConversion = (table, key, value) => {
-    if (table === 'key') keys.check(key, value);
-    return table === 'lease' ? convertLease(value, restartsLeases) : value;
+    if (table !== 'key') return table === 'lease' ? convertLease(value, restartsLeases) : value;
+    keys.check(key, value);
+    return live === undefined || live[place++] === 1 ? value : undefined;
   };
   const marks = new Map<string, number>();
   const unknownBuckets: string[] = [];
@@ -119,7 +124,7 @@ export async function copyRecords(
   const revisionBefore = Math.max(keys.revision, marks.get(SCHEDULED_COMPACTION) ?? 0);
   if (bumpRevision > 0) {
     batch.add('key', ...keys.bump(bumpRevision, revisionBefore));
-    marks.set(SCHEDULED_COMPACTION, keys.revision);
+    marks.set(SCHEDULED_COMPACTION, keys.revision).set(FINISHED_COMPACTION, keys.revision);
   }
   const compactRevision = marks.get(SCHEDULED_COMPACTION) ?? -1;
   const standIn = keys.standIn(compactRevision);
@@ -129,8 +134,8 @@ export async function copyRecords(
   return { revision: keys.revision, compactRevision, revisionBefore, unknownBuckets };
 }
 
-/** Checks a record of the file, and returns the value to store. */
-type RecordConversion = (table: Table, key: Uint8Array, value: Uint8Array) => Uint8Array;
+/** Checks a record of the file, and returns the value to store, or undefined to leave it out. */
+type RecordConversion = (table: Table, key: Uint8Array, value: Uint8Array) => Uint8Array | undefined;
 
 function convertLease(value: Uint8Array, restarts: boolean): Uint8Array {
   try {
@@ -149,7 +154,7 @@ async function copyBucket(
   const long: Uint8Array[] = [];
   while (cursor.next()) {
     const { buf, keyStart, keyEnd, valueEnd } = cursor;
-    const key = copyOf(buf, keyStart, keyEnd);
+    const key = buf.subarray(keyStart, keyEnd);
     const value = buf.subarray(keyEnd, valueEnd);
     if (isBucket(cursor)) cursor.page.fail('it contains an unexpected nested bucket');
     if (key.length > KEY_NAME_BYTES_MAX) {
@@ -158,7 +163,8 @@ async function copyBucket(
       continue;
     }
     if (name === 'auth' && isFirstAuthRevision(key, value)) continue;
-    batch.add(table, prefix === '' ? key : encodePrefixed(prefix, key), convert(table, key, value));
+    const stored = convert(table, key, value);
+    if (stored !== undefined) batch.add(table, prefix === '' ? key : encodePrefixed(prefix, key), stored);
     if (batch.isFull) await batch.flush();
   }
   if (longKey !== undefined && long.length > 0) batch.add(table, longKey, packRecords(long));
@@ -174,6 +180,14 @@ function encodePrefixed(prefix: string, key: Uint8Array): Uint8Array {
   out[0] = prefix.charCodeAt(0);
   out.set(key, 1);
   return out;
+}
+
+/** Returns −1 if the store was never compacted. */
+export function scheduledCompactionOf(file: BoltFile): number {
+  const marks = new Map<string, number>();
+  const meta = file.bucket(encodeUtf8('meta'));
+  if (meta !== undefined) readMarks(meta, marks);
+  return marks.get(SCHEDULED_COMPACTION) ?? -1;
 }
 
 function readMarks(cursor: BoltCursor, marks: Map<string, number>): void {

@@ -1,9 +1,10 @@
 /** The figures of `snapshot status` for a file, computed as etcdutl does. */
 
-import { copyOf, crc32c, decodeUtf8 } from '../../../base/stdx/index.js';
+import { decodeUtf8, RunningCrc32c } from '../../../base/stdx/index.js';
 import { type BoltCursor, type BoltFile, isBucket } from '../../bolt/index.js';
-import { mainRevisionOf } from './key-records.js';
+import { LiveRecords } from '../../mvcc/index.js';
 import { HASH_RECORDS_PER_STEP } from './limits.js';
+import { addRecord } from './live-keys.js';
 import { SnapshotError } from './snapshot-error.js';
 
 export interface SnapshotStatus {
@@ -11,7 +12,7 @@ export interface SnapshotStatus {
   readonly hash: number;
   /** Main revision of the newest record; 0 if there is none. */
   readonly revision: number;
-  /** Records of all buckets. */
+  /** The keys that are live at that revision. */
   readonly totalKeys: number;
   /** Bytes of the database. */
   readonly totalBytes: number;
@@ -21,31 +22,26 @@ export interface SnapshotStatus {
 
 /** Reads the whole file, in slices; the result is what the generator returns. Throws CorruptBoltError or SnapshotError. */
 export function* readSnapshotStatus(file: BoltFile): Generator<void, SnapshotStatus> {
-  let hash = 0;
+  const crc = new RunningCrc32c();
+  const keys = new LiveRecords();
   let revision = 0;
-  let totalKeys = 0;
+  let records = 0;
   let version = '';
   for (const buckets = file.buckets(); buckets.next();) {
     const name = decodeUtf8(buckets.buf, buckets.keyStart, buckets.keyEnd);
     if (!isBucket(buckets)) throw new SnapshotError(`cannot get hash of bucket "${name}"`);
-    hash = crc32c(buckets.buf, hash, buckets.keyStart, buckets.keyEnd);
+    crc.add(buckets.buf, buckets.keyStart, buckets.keyEnd);
     const cursor = file.bucketAt(buckets);
     while (cursor.next()) {
-      hash = crc32c(cursor.buf, hash, cursor.keyStart, cursor.valueEnd);
-      if (name === 'key') revision = newestOf(cursor);
+      crc.add(cursor.buf, cursor.keyStart, cursor.valueEnd);
+      if (name === 'key') revision = addRecord(cursor, keys);
       else if (name === 'meta' && isStorageVersion(cursor)) {
         version = decodeUtf8(cursor.buf, cursor.keyEnd, cursor.valueEnd);
       }
-      if (++totalKeys % HASH_RECORDS_PER_STEP === 0) yield;
+      if (++records % HASH_RECORDS_PER_STEP === 0) yield;
     }
   }
-  return { hash, revision, totalKeys, totalBytes: file.sizeBytes, version };
-}
-
-function newestOf(cursor: BoltCursor): number {
-  const main = mainRevisionOf(copyOf(cursor.buf, cursor.keyStart, cursor.keyEnd));
-  if (main === undefined) throw new SnapshotError('bucket key: a key is not a revision');
-  return main;
+  return { hash: crc.value, revision, totalKeys: keys.count, totalBytes: file.sizeBytes, version };
 }
 
 function isStorageVersion(cursor: BoltCursor): boolean {
