@@ -55,9 +55,9 @@ export function quantile(values: readonly number[], share: number): number {
   return Float64Array.from(values).sort()[Math.floor(share * (values.length - 1))] ?? Number.NaN;
 }
 
-/** The first half of the periods, rounded down. */
-export function warmUpSeconds({ seconds, periodSeconds }: Load): number {
-  return Math.floor(seconds / periodSeconds / 2) * periodSeconds;
+/** At most the first half of the periods, rounded down. */
+export function warmUpSeconds({ seconds, periodSeconds, warmUpPeriods }: Load): number {
+  return Math.min(warmUpPeriods ?? Infinity, Math.floor(seconds / periodSeconds / 2)) * periodSeconds;
 }
 
 /**

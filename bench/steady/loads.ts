@@ -10,6 +10,8 @@ export interface Load {
   readonly seconds: number;
   /** Each period ends with a compaction at the revision at which it began. */
   readonly periodSeconds: number;
+  /** The periods that the figures leave out. Default: the first half. */
+  readonly warmUpPeriods?: number;
   /** Whether every change is watched, with its previous value. */
   readonly isWatched: boolean;
   /** The tutorial's setup, and Kubernetes' requests instead of plain puts. */
@@ -41,7 +43,8 @@ export const DEFAULT_LOADS: readonly Load[] = [
   { ...SINGLE, name: 'busy', writesPerSecond: 0, seconds: 60, periodSeconds: 5, quotaBytes: 8 * 2 ** 30 },
   { ...CLUSTER, name: 'ordinary' },
   { ...SINGLE, name: 'large-and-quiet', keys: 100_000, writesPerSecond: 20 },
-  { ...CLUSTER, name: 'production', isProduction: true },
+  // Three rounds then have 840 writes above the p99 between compactions.
+  { ...CLUSTER, name: 'production', isProduction: true, seconds: 270, warmUpPeriods: 2 },
 ];
 
 export const LOADS: readonly Load[] = [
