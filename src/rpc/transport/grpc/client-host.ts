@@ -14,7 +14,7 @@ import { MESSAGE_PREFIX_BYTES, putMessage } from '../http2/sender.js';
 import { CallKind, type ClientCallOwner, GrpcClientCall, type UnaryDone } from './client-call.js';
 import type { ClientOptions } from './client-options.js';
 import { Deadlines } from './deadlines.js';
-import { WAITING_CALLS_MAX } from './limits.js';
+import { EXPECTED_BYTES_MAX, WAITING_CALLS_MAX } from './limits.js';
 import { Assembly, MessageAssembler } from './message-assembler.js';
 import type { Metadata } from './metadata.js';
 import { RequestBlocks } from './request-blocks.js';
@@ -291,7 +291,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
       if (call.paused) call.notePausedInput(end - start);
       else this.#connection.windows.consume(call, end - start);
       this.#deliver(call, call.assembler);
-      if (!call.paused) call.assembler.expectRest();
+      if (!call.paused && call.assembler.announcedBytes <= EXPECTED_BYTES_MAX) call.assembler.expectRest();
       this.#inviteRest(call, call.assembler);
     }
     if (endStream) this.#complete(call, Status.INTERNAL, 'server closed the stream without sending trailers');

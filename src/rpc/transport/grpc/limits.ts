@@ -6,6 +6,9 @@ export const RECV_MESSAGE_BYTES_DEFAULT = 2_097_152;
 /** First buffer of a message that spans frames: memory follows what has come, not what was announced. */
 export const ASSEMBLY_BYTES_INITIAL = 65_536;
 
+/** A client believes the announced size of a response up to this size, and allocates its buffer at once. */
+export const EXPECTED_BYTES_MAX = 64 * 1024 * 1024;
+
 /** The credit of a granted message while others wait. Several messages are granted at once, which fills a long link. */
 export const GRANTED_AHEAD_BYTES = 262_144;
 
