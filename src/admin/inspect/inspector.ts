@@ -1,6 +1,6 @@
 /** The inspection service of any cluster. Where the server lacks it, as etcd does, ranges and watches give the same pages. */
 
-import { EMPTY_BYTES, type KeySpan, spanOfPrefix, spanOfRange } from '../../base/stdx/index.js';
+import { compareBytes, EMPTY_BYTES, type KeySpan, spanOfPrefix, spanOfRange } from '../../base/stdx/index.js';
 import { type CallOptions, hasReason } from '../../clients/client/index.js';
 import {
   ChildrenRequest,
@@ -114,7 +114,7 @@ export class Inspector {
         id,
         grantedTtl,
         keys: keys.length,
-        key: keys[0] ?? EMPTY_BYTES,
+        key: keys.toSorted(compareBytes)[0] ?? EMPTY_BYTES,
       }));
       return LeasesResponse.create({
         header,
