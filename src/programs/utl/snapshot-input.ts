@@ -5,7 +5,6 @@ import { isLmdbFileStart } from '../../host/node/lmdb/check.js';
 import { skipOptimizerFor } from '../../host/node/runtime/optimizer.js';
 import { BoltFile, CorruptBoltError } from '../../store/bolt/index.js';
 import { SnapshotError } from '../../store/formats/index.js';
-import { CorruptStoreError } from '../../store/mvcc/index.js';
 import { CommandError } from '../tool/command-error.js';
 import { fileProblem } from '../tool/file-problem.js';
 
@@ -55,8 +54,7 @@ export function checkedBoltFile(source: FileBoltSource, check: HashCheck, progre
 
 /** The command's error for damage that was found on reading; other errors as they are. */
 export function integrityError(error: unknown): unknown {
-  const kinds = [CorruptBoltError, CorruptStoreError, SnapshotError];
-  if (!(error instanceof Error && kinds.some((kind) => error instanceof kind))) return error;
+  if (!(error instanceof CorruptBoltError || error instanceof SnapshotError)) return error;
   return new CommandError(`snapshot file integrity check failed. 1 errors found.\n${error.message}`);
 }
 

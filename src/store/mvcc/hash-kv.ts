@@ -39,6 +39,11 @@ export class HashKvRun {
     else this.#follow();
   }
 
+  /** How far the hash is, from 0 to 1. */
+  get share(): number {
+    return this.#pass?.share ?? 1;
+  }
+
   /** Processes at most `recordsMax` records. Returns true when the hash is complete or the status reports an error. */
   step(recordsMax: number): boolean {
     if (this.status === 'ok') this.#follow();

@@ -55,6 +55,11 @@ export class HashPass {
     return this.#crc.value;
   }
 
+  /** The share of the log that lies behind the pass. */
+  get share(): number {
+    return this.#seq / Math.max(1, this.#state.log.end);
+  }
+
   /** Searches for a key that is live at the hashed revision. Returns true once the search is over. */
   #search(idsMax: number): boolean {
     const { idBound } = this.#state.index.table;

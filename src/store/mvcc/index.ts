@@ -49,6 +49,7 @@ export {
   SORT_NONE,
 } from './range/range-query.js';
 export type { RangeRun } from './range/range-run.js';
+export { CheckedRecord } from './records/checked-record.js';
 export { KeyValueFields } from './records/key-value.js';
 export type { KeyValueCursor } from './records/key-value-cursor.js';
 export {

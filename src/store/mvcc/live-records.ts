@@ -1,16 +1,14 @@
 /** Finds the records that hold a live key, for tools that read a file once and keep neither values nor a history. */
-import { ByteReader, ByteWriter } from '../../base/stdx/index.js';
+import { ByteWriter } from '../../base/stdx/index.js';
 import { KeyIndex } from './key-index/key-index.js';
-import { KeyValueFields } from './records/key-value.js';
-import { isTombstoneKey } from './records/revision-key.js';
+import { CheckedRecord } from './records/checked-record.js';
 
 export class LiveRecords {
   /** The number of live keys. */
   count = 0;
   readonly #index = new KeyIndex(1);
   readonly #marks = new ByteWriter();
-  readonly #reader = new ByteReader();
-  readonly #fields = new KeyValueFields();
+  readonly #record = new CheckedRecord();
 
   /** Has 1 for each record so far that holds a live key, and 0 for the others. It changes with further records. */
   get marks(): Uint8Array {
@@ -21,9 +19,8 @@ export class LiveRecords {
   add(key: Uint8Array, value: Uint8Array): void {
     const index = this.#index;
     const marks = this.#marks;
-    this.#reader.reset(value);
-    this.#fields.read(this.#reader);
-    const { keyStart, keyEnd } = this.#fields;
+    const { fields, isDelete } = this.#record.read(key, value);
+    const { keyStart, keyEnd } = fields;
     const hash = index.hash(value, keyStart, keyEnd);
     let id = index.findHashed(hash, value, keyStart, keyEnd);
     if (id < 0) {
@@ -34,7 +31,7 @@ export class LiveRecords {
       marks.buf[previous] = 0;
     }
     index.table.setNewest(id, 0, 0, marks.len, 0, 0, 0);
-    const mark = isTombstoneKey(key) ? 0 : 1;
+    const mark = isDelete ? 0 : 1;
     marks.byte(mark);
     this.count += mark;
   }

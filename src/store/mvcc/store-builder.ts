@@ -3,31 +3,26 @@
  * arrive in revision order, which is the log's order. Keys are added to the hash as they appear, and are sorted and
  * bulk-loaded into the tree at the end, which is far cheaper than inserting them one by one.
  */
-import { assert, ByteReader, copyOf, EMPTY_BYTES, MalformedError } from '../../base/stdx/index.js';
+import { assert, copyOf, EMPTY_BYTES, MalformedError } from '../../base/stdx/index.js';
 import type { Backend, BackendReader } from './backend.js';
 import { Compaction, FINISHED_COMPACT_KEY, SCHEDULED_COMPACT_KEY } from './compaction.js';
 import { CorruptStoreError, committedRecord } from './corrupt-store.js';
 import { UNKNOWN_VERSION } from './index-image/image-format.js';
 import { ImageReader } from './index-image/image-reader.js';
 import { IndexImages } from './index-image/index-images.js';
-import { REVISION_MAX } from './limits.js';
 import { sortIds } from './range/sort-ids.js';
-import { KeyValueFields } from './records/key-value.js';
+import { CheckedRecord } from './records/checked-record.js';
 import {
   isRevisionKey,
-  isTombstoneKey,
   mainOfRevisionKey,
   putRevisionKey,
   REVISION_KEY_BYTES,
-  subOfRevisionKey,
 } from './records/revision-key.js';
 import { addRestored } from './restored-entry.js';
 import { StoreState } from './state.js';
 import type { StoreOptions } from './store-options.js';
 import { revisionHash, Tally } from './tally.js';
 
-/** No transaction has more changes than this. */
-const SUB_REVISION_MAX = 2 ** 31 - 1;
 /** The keys visited between two pauses. They take a fraction of a millisecond. */
 const LIVES_PER_SLICE = 4096;
 
@@ -46,8 +41,7 @@ export class StoreBuilder {
   readonly #options: StoreOptions;
   #state: StoreState;
   #isPostponed = false;
-  readonly #reader = new ByteReader();
-  readonly #fields = new KeyValueFields();
+  readonly #record = new CheckedRecord();
   #loading: Generator<void, void> | undefined;
   #isComplete = false;
   #image: ImageReader | undefined;
@@ -58,20 +52,14 @@ export class StoreBuilder {
     this.#options = options;
   }
 
-  /** A builder that only checks the records. */
-  static checker(backend: Backend): StoreBuilder {
-    const builder = new StoreBuilder(backend, { hashSeed: 1 });
-    builder.postpone();
-    return builder;
-  }
-
   /**
    * Makes all checks of a start, but builds no index.
    *
    * @throws CorruptStoreError if no store wrote the backend's records.
    */
   static check(backend: Backend): void {
-    const builder = StoreBuilder.checker(backend);
+    const builder = new StoreBuilder(backend, { hashSeed: 1 });
+    builder.postpone();
     builder.addRest();
     builder.#marksIn(backend);
   }
@@ -195,28 +183,10 @@ export class StoreBuilder {
   }
 
   #add(key: Uint8Array, value: Uint8Array): void {
-    if (!isRevisionKey(key)) throw new MalformedError('the key is not a revision');
+    const { main, sub, isDelete, fields } = this.#record.read(key, value);
     const state = this.#state;
-    const fields = this.#fields;
     const { index } = state;
     const { table } = index;
-    const main = mainOfRevisionKey(key);
-    const sub = subOfRevisionKey(key);
-    if (main > REVISION_MAX || sub > SUB_REVISION_MAX)
-      throw new MalformedError('the revision is out of bounds');
-    const isDelete = isTombstoneKey(key);
-    this.#reader.reset(value);
-    fields.read(this.#reader);
-    // `snapshot restore --bump-revision` writes an empty record. As in etcd, it is a put of the empty key, which no request can name.
-    if (value.length === 0 && !isDelete) {
-      fields.createRevision = fields.modRevision = main;
-      fields.version = 1;
-    } else if (fields.keyEnd === fields.keyStart) {
-      throw new MalformedError('the KeyValue has no key');
-    }
-    if (!isDelete && (fields.modRevision !== main || fields.version === 0)) {
-      throw new MalformedError('the KeyValue has a different revision');
-    }
     state.revision = main;
     if (this.#isPostponed) return;
     const hash = index.hash(value, fields.keyStart, fields.keyEnd);
@@ -237,13 +207,11 @@ export class StoreBuilder {
     const { index, backend } = this.#state;
     const { table } = index;
     const key = new Uint8Array(REVISION_KEY_BYTES);
-    const fields = this.#fields;
     for (let id = 0; id < table.idBound; id++) {
       if (id % LIVES_PER_SLICE === 0) yield;
       if (table.version(id) !== UNKNOWN_VERSION) continue;
       putRevisionKey(key, 0, table.modRevision(id), table.sub(id), false);
-      this.#reader.reset(committedRecord(backend, key));
-      fields.read(this.#reader);
+      const { fields } = this.#record.read(key, committedRecord(backend, key));
       table.setLife(id, fields.createRevision, fields.version, fields.leaseLow, fields.leaseHigh);
     }
   }

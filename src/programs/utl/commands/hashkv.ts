@@ -30,7 +30,7 @@ async function hashMember(path: string, call: Call): Promise<void> {
   const member = await StoppedMember.open(await memberFolders(path, call.text('wal-dir')), call);
   try {
     const run = member.machine.store.hashKv(call.number('rev'));
-    while (!run.step(RECORDS_PER_STEP));
+    while (!run.step(RECORDS_PER_STEP)) call.log.progress?.show('computing the hash', run.share);
     printHash(run, call);
   } finally {
     await member.close();

@@ -33,12 +33,13 @@ export const preflight: Command = {
   async run(call) {
     if (call.args.length > 0) throw badArguments('preflight takes no argument: use --data-dir');
     checkPreflightFormat(call.format);
+    call.log.progress?.show('reading the data directory');
     const inspection = await inspectTakeover(
       call.text('data-dir'),
       call.text('wal-dir'),
       call.is('autopilot'),
       call.text('v2-deprecation'),
-    );
+    ).finally(() => call.log.progress?.clear());
     concludePreflight(reportOf(inspection, call.text('wal-dir')), call.format, (line) => console.log(line));
   },
 };

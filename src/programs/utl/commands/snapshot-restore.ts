@@ -161,7 +161,7 @@ async function restore(
         );
       } else {
         const file = checkedBoltFile(source, flags.skipHashCheck ? 'skip' : 'required', log.progress);
-        source.showReads(log.progress, 'restoring the records');
+        source.showReads(log.progress, 'restoring the records', bump === 0 ? 1 : 2);
         await fillDataDir(folders, start, (backend) => fill(file, backend));
       }
     } catch (error) {

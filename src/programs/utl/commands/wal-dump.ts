@@ -63,6 +63,7 @@ async function readEntries(call: Call): Promise<FoundEntries> {
   try {
     await recoverWal(new ReadOnlyDisk(new NodeDisk()), folders.walDir, NODE_CRC32, (records) => {
       format.note(records);
+      call.log.progress?.show('reading the log', `${entries.length} entries`);
       for (const entry of records.entries) {
         // A later leader's entries replace what others had in that place.
         while (entries.length > 0 && entries.at(-1)!.index >= entry.index) entries.pop();
@@ -75,6 +76,7 @@ async function readEntries(call: Call): Promise<FoundEntries> {
       return { entries, format: format.present, problem: error.message };
     throw error;
   } finally {
+    call.log.progress?.clear();
     await lock.release();
   }
 }

@@ -156,8 +156,7 @@ class DatabaseCheck {
     store.replace(this.#builder);
     store.validate();
     const run = store.hashKv(0);
-    for (let steps = 1; !run.step(RECORDS_PER_STEP); steps++)
-      this.#progress?.show('hashing the keys', (steps * RECORDS_PER_STEP) / this.#recordCount);
+    while (!run.step(RECORDS_PER_STEP)) this.#progress?.show('hashing the keys', run.share);
     const { revision, keyCount: keys } = store;
     return {
       appliedIndex: point.index,

@@ -2,31 +2,35 @@
 import { RunningCrc32c } from '../../../base/stdx/index.js';
 import type { BoltFile } from '../../bolt/index.js';
 import {
+  CheckedRecord,
   type HashKvRun,
   LiveRecords,
   mainOfRevisionKey,
-  StoreBuilder,
   type Table,
 } from '../../mvcc/index.js';
-import { MemoryBackend } from '../../storage/index.js';
 import { KEY_BUCKET } from './buckets.js';
+import { damageOfRecord } from './key-records.js';
 import { copyRecords, scheduledCompactionOf } from './snapshot-import.js';
 
 export type KeysHash = Pick<HashKvRun, 'status' | 'hash' | 'hashRevision' | 'compactRevision'>;
 
-/** `revision` 0 selects the newest. Throws CorruptBoltError, SnapshotError or CorruptStoreError. */
+/** `revision` 0 selects the newest. Throws CorruptBoltError or SnapshotError. */
 export async function hashOfFile(file: BoltFile, revision: number): Promise<KeysHash> {
   const compactRevision = scheduledCompactionOf(file);
-  const checker = StoreBuilder.checker(new MemoryBackend());
+  const record = new CheckedRecord();
   const live = new LiveRecords();
   let liveAtCompaction: Uint8Array | undefined;
   const add = (table: Table, key: Uint8Array, value: Uint8Array): void => {
     if (table !== 'key') return;
-    checker.add(key, value);
     const main = mainOfRevisionKey(key);
-    if (compactRevision < 0 || (revision > 0 && main > revision)) return;
     if (main > compactRevision) liveAtCompaction ??= live.marks.slice();
-    live.add(key, value);
+    try {
+      // Only the records up to a compaction depend on which keys are live.
+      if (compactRevision < 0 || (revision > 0 && main > revision)) record.read(key, value);
+      else live.add(key, value);
+    } catch (error) {
+      throw damageOfRecord(main, error);
+    }
   };
   const newest = (await copyRecords(file, { add, isFull: false, flush: async () => {} }, {})).revision;
   const hashRevision = revision === 0 ? newest : revision;

@@ -19,7 +19,7 @@ import { MemoryBackend } from '../../storage/index.js';
 import { hashOfFile } from './file-hash.js';
 import { compactionMark } from './key-records.js';
 import { SnapshotError } from './snapshot-error.js';
-import { importSnapshot, raiseRevision } from './snapshot-import.js';
+import { copyRecords, importSnapshot, raiseRevision } from './snapshot-import.js';
 import { readSnapshotStatus } from './snapshot-status.js';
 import { SnapshotFileWriter } from './snapshot-writer.js';
 
@@ -235,6 +235,36 @@ test('a compaction after the newest record keeps its revision, although etcd rem
   assert.deepEqual([imported.revision, imported.compactRevision], [30, 30]);
   const store = opened(copy);
   assert.deepEqual([store.revision, store.keyCount], [30, 0]);
+});
+
+test('a bump checks the records that it leaves out', async () => {
+  const put = (revision: number) =>
+    concatBytes([keyValue('k').subarray(0, 3), Uint8Array.of(16, 2, 24, revision, 32, 1)]);
+  const backend = new MemoryBackend();
+  await backend.commit((tx) => {
+    tx.put('key', compactionMark(2), put(7));
+    tx.put('key', compactionMark(3), put(3));
+  });
+  await assert.rejects(
+    importSnapshot(open(fileOf(backend, 100, 1e6)), new MemoryBackend(), { ...OPTIONS, bumpRevision: 10 }),
+    /revision 2 is damaged: the KeyValue has a different revision/,
+  );
+});
+
+test('a bump commits after each few megabytes that it leaves out', async () => {
+  const backend = new MemoryBackend();
+  const store = new Store(backend, {});
+  const [key, value] = [encodeUtf8('hot'), new Uint8Array(2 ** 20)];
+  for (let i = 0; i < 20; i++) {
+    store.begin();
+    store.put(key, 0, key.length, value, 0, value.length, 0n);
+    store.end();
+    await store.flush(() => {});
+  }
+  let flushes = 0;
+  const target = { add() {}, isFull: false, flush: async () => void flushes++ };
+  await copyRecords(open(fileOf(backend, 100, 1e6)), target, { bumpRevision: 10 });
+  assert.equal(flushes, 3);
 });
 
 test('the empty record of a bump counts in the hash as in etcd, and in no read or watch', async () => {

@@ -152,6 +152,7 @@ async function copyBucket(
   batch: RecordTarget,
 ): Promise<void> {
   const long: Uint8Array[] = [];
+  let leftOutBytes = 0;
   while (cursor.next()) {
     const { buf, keyStart, keyEnd, valueEnd } = cursor;
     const key = buf.subarray(keyStart, keyEnd);
@@ -164,8 +165,12 @@ async function copyBucket(
     }
     if (name === 'auth' && isFirstAuthRevision(key, value)) continue;
     const stored = convert(table, key, value);
-    if (stored !== undefined) batch.add(table, prefix === '' ? key : encodePrefixed(prefix, key), stored);
-    if (batch.isFull) await batch.flush();
+    if (stored === undefined) leftOutBytes += valueEnd - keyStart;
+    else batch.add(table, prefix === '' ? key : encodePrefixed(prefix, key), stored);
+    // The records that wait are views of the file's pages, which also hold those that were left out.
+    if (!batch.isFull && leftOutBytes < IMPORT_BYTES) continue;
+    leftOutBytes = 0;
+    await batch.flush();
   }
   if (longKey !== undefined && long.length > 0) batch.add(table, longKey, packRecords(long));
 }
