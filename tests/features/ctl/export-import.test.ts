@@ -72,3 +72,23 @@ for (const program of ['quoin', 'etcd'] as const) {
     assert.match(refused.stderr, /^Error: -: line 1, column \d+: No key has a value/);
   });
 }
+
+test('an import writes below another prefix, and never guesses the old one', async (t) => {
+  const member = await MemberProcess.launch('quoin');
+  t.after(() => member.kill9());
+  await using client = connect(member.endpoint);
+  const input = JSON.stringify({ keys: ['/src/a/x', '/src/a/y'].map((key) => ({ key, value: key })) });
+  const ctl = (...words: string[]) =>
+    runCommand(
+      `${REPOSITORY_ROOT}/bin/quoinctl`,
+      [`--endpoints=${member.endpoint}`, 'import', '-', '--yes', ...words],
+      { input },
+    );
+  assert.match((await ctl('--dest-prefix=/dst/')).stderr, /needs the prefix that it replaces.*"\/src\/a\/"/);
+  assert.match((await ctl('/src/')).stderr, /with --dest-prefix also the prefix/);
+  assert.match((await ctl('/src/a/x', '--dest-prefix=/dst/')).stderr, /"\/src\/a\/y" does not begin with/);
+  assert.deepEqual(await client.keys(), []);
+  assert.match((await ctl('/src/', '--dest-prefix=/dst/')).stdout, /^create "\/dst\/a\/x"/);
+  await ctl('/src/a/', '--dest-prefix=');
+  assert.deepEqual(await client.keys(), ['/dst/a/x', '/dst/a/y', 'x', 'y']);
+});

@@ -5,7 +5,9 @@ import {
   type KeyFile,
   KeyFileError,
   readKeyFile,
+  relocate,
   sendInParts,
+  sharedPrefixOf,
 } from '../../../admin/key-file/index.js';
 import {
   compareEntries,
@@ -15,7 +17,7 @@ import {
   putEntries,
   type WriteClient,
 } from '../../../admin/transfer/index.js';
-import { decodeLossless } from '../../../base/stdx/index.js';
+import { decodeLossless, encodeLossless } from '../../../base/stdx/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { fileProblem } from '../../tool/file-problem.js';
 import { mayHaveBeenWritten, splitNote } from '../batch-reports.js';
@@ -36,9 +38,10 @@ interface Planned extends KeyEntry {
 }
 
 export const importCommand: Command = {
-  operands: '<file>  (- is standard input, and needs --yes or --dry-run)',
+  operands: '<file> [prefix]  (- is standard input, and needs --yes or --dry-run)',
   example: 'import --dry-run keys.json',
   flags: [
+    option('dest-prefix', 'string', '', 'Prefix that replaces the prefix operand in every key of the file'),
     option('dry-run', 'bool', false, 'List every change, and make none'),
     option('yes', 'bool', false, 'Make the changes without asking for confirmation', 'y'),
     option(
@@ -57,7 +60,7 @@ export const importCommand: Command = {
   ],
   async run(call) {
     checkArguments(call);
-    const file = await fileOf(call);
+    const file = relocated(call, await fileOf(call));
     const { rpc } = await call.connect();
     const planned = await plan(call, rpc, file);
     const batches = batchesFor(
@@ -76,7 +79,10 @@ export const importCommand: Command = {
 };
 
 function checkArguments(call: Call): void {
-  if (call.args.length !== 1) throw badArguments('import needs one argument, the file');
+  if (call.args.length === 0 || call.args.length > (call.isGiven('dest-prefix') ? 2 : 1))
+    throw badArguments(
+      'import needs one argument, the file, and with --dest-prefix also the prefix to replace',
+    );
   if (call.args[0] === '-' && !call.is('yes') && !call.is('dry-run'))
     throw badArguments('an import from standard input needs --yes or --dry-run');
   if (!['skip', 'detach'].includes(call.text('gone-leases')))
@@ -97,6 +103,23 @@ async function fileOf(call: Call): Promise<KeyFile> {
     const hint = error.problem === 'maybe-text' ? ' If it is base64, use --base64.' : '';
     throw new CommandError(`${path}: ${error.message}${hint}`);
   }
+}
+
+/** The old prefix is never guessed, because a file does not say which prefix was exported. */
+function relocated(call: Call, file: KeyFile): KeyFile {
+  if (!call.isGiven('dest-prefix')) return file;
+  const shown = (name: string): string => shownBytes(encodeLossless(name));
+  const from = call.args[1];
+  if (from === undefined) {
+    throw badArguments(
+      `--dest-prefix needs the prefix that it replaces as an argument after the file, such as ${shown(sharedPrefixOf(file.entries))}`,
+    );
+  }
+  const result = relocate(file.entries, from, call.text('dest-prefix'));
+  if ('entries' in result) return { ...file, ...result };
+  const problem =
+    result.problem === 'empty' ? 'would get an empty name' : `does not begin with ${shown(from)}`;
+  throw new CommandError(`the key ${shown(result.key)} ${problem}. Nothing was changed.`);
 }
 
 function batchesFor<T extends KeyEntry>(call: Call, entries: readonly T[]): T[][] {
