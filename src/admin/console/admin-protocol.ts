@@ -1,17 +1,24 @@
 /** The calls about leases, locks, users and roles. A lease's ID is hexadecimal, and may be negative. */
 export interface AdminCalls {
-  lease: [{ id: string }, { lease?: LeaseDetails }];
+  lease: [{ id: string; limit: number }, { lease?: LeaseDetails }];
+  /** The names of the locks and elections that have a contender among the first `limit` of `total` leases. */
+  locks: [{ limit: number }, { names: string[]; total: number }];
   /** Those who hold and wait for a lock or an election, the holder first. */
-  lock: [{ name: string }, { queue: Contender[]; total: number }];
+  lock: [{ name: string; limit: number }, { queue: Contender[]; total: number }];
   /** Nothing is revoked if the lease's keys are no longer those of `digest`, unless `force` is set. */
   revokeLease: [{ id: string; digest: string; force?: boolean }, { succeeded: boolean; deleted: number }];
   changeAccess: [AccessChange, Record<string, never>];
 }
 
+/** The name of the lock or election, if the key has the form that etcd's recipe gives to a contender. */
+export function lockNameOf(key: string, leaseId: string): string | undefined {
+  return key.endsWith(`/${leaseId}`) ? key.slice(0, -leaseId.length - 1) : undefined;
+}
+
 export interface LeaseDetails {
   readonly ttl: number;
   readonly grantedTtl: number;
-  /** The first few. */
+  /** The first `limit`. */
   readonly keys: readonly string[];
   readonly total: number;
   readonly digest: string;

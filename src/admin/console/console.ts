@@ -1,10 +1,11 @@
 /** The console's calls: who may make them, and where each goes. It outlives a source, which is one opening of a member. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogSink } from '../../base/platform/index.js';
 import { nameOf, notesOf, quorumOf, recentSlowRequests, votersOf } from '../doctor/index.js';
 import { Inspector } from '../inspect/index.js';
 import { ACCESS_WRITES } from './access-calls.js';
-import type { Context, PlannedUndo, Workspace } from './context.js';
+import type { Context, Workspace } from './context.js';
 import { ConsoleError } from './failure.js';
 import type { Fields } from './fields.js';
 import { HISTORY_CALLS } from './history-calls.js';
@@ -14,6 +15,7 @@ import { OBSERVATION_IDLE_MS, OVERVIEW_WAIT_MS_MAX } from './limits.js';
 import { Masks } from './masks.js';
 import { Monitor } from './monitor.js';
 import { backupOf, isBlind, type Picture, revisionOf, rowOf } from './picture.js';
+import { PlannedUndos } from './planned-undos.js';
 import type { Overview } from './protocol.js';
 import { type Session, type SessionOptions, Sessions } from './sessions.js';
 import type { Source } from './source.js';
@@ -53,7 +55,7 @@ export class Console {
   readonly #monitor = new Monitor();
   readonly #addresses = new WeakMap<Session, string>();
   readonly #workspaces = new WeakMap<Session, Workspace>();
-  readonly #planned: PlannedUndo = { current: undefined, running: new Map() };
+  readonly #planned = new PlannedUndos();
 
   constructor(options: ConsoleOptions) {
     this.#options = options;

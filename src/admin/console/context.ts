@@ -1,10 +1,10 @@
 /** What the handler of a call is given. */
 import type { CallOptions } from '../../clients/client/index.js';
 import type { Inspector, UsageSum } from '../inspect/index.js';
-import type { UndoPlan } from '../undo/index.js';
 import type { Fields } from './fields.js';
 import type { Masks } from './masks.js';
 import type { Picture } from './picture.js';
+import type { PlannedUndos } from './planned-undos.js';
 import type { Calls, ResponseOf } from './protocol.js';
 import type { RevisionClock } from './revision-clock.js';
 import type { ConsoleRpcs, Source } from './source.js';
@@ -24,24 +24,9 @@ export interface Workspace {
   };
 }
 
-/** The one undo that is planned and not yet applied. */
-export interface Undo {
-  readonly id: string;
-  readonly plan: UndoPlan;
-  readonly owner: Workspace;
-  applied: number;
-  isStopped: boolean;
-}
-
-export interface PlannedUndo {
-  current: Undo | undefined;
-  /** By ID. */
-  readonly running: Map<string, Undo>;
-}
-
 export interface Context extends Pick<Workspace, 'source' | 'rpc' | 'inspector'> {
   readonly workspace: Workspace;
-  readonly planned: PlannedUndo;
+  readonly planned: PlannedUndos;
   readonly user: string | undefined;
   readonly picture: Picture;
   readonly masks: Masks;

@@ -80,8 +80,9 @@ export const HISTORY_CALLS: Handlers<'history' | 'valueAt'> = {
       ? { limit: BRIEF_REVISIONS, changesLimit: 1, valueBytes: 0 }
       : {
           limit: HISTORY_REVISIONS,
-          changesLimit: CHANGES_PER_REVISION,
-          valueBytes: isOneKey ? KEY_PREVIEW_BYTES : PREVIEW_BYTES,
+          changesLimit: request.count('limit', CHANGES_PER_REVISION),
+          // A longer list of keys leaves no room in a page for values, so the page asks for those in view.
+          valueBytes: request.has('limit') ? 0 : isOneKey ? KEY_PREVIEW_BYTES : PREVIEW_BYTES,
         };
     const page = await readHistory(context, { ...request.scope(), ...bounds, ...sizes });
     if (reveal && page.revisions.length > 0 && masks.covers(request.bytes('key')))

@@ -1,11 +1,10 @@
 /** The calls that read keys and their history. */
-import { randomUUID } from 'node:crypto';
 import { decodeLossless } from '../../base/stdx/index.js';
 import type { Child, KeyValue } from '../../rpc/wire/index.js';
 import { dropsLease, planUndo, storedPast } from '../undo/index.js';
 import type { Context, Handlers } from './context.js';
 import { ConsoleError } from './failure.js';
-import { PREVIEW_BYTES, UNDO_BYTES_MAX, UNDO_CHANGES_SHOWN, UNDO_KEPT_MS } from './limits.js';
+import { CHANGES_WITH_VALUES, PREVIEW_BYTES, UNDO_BYTES_MAX } from './limits.js';
 import type { ChildRow, Entry, Shown } from './protocol.js';
 import { planOneRevision } from './revert-plan.js';
 
@@ -16,13 +15,14 @@ export function childRow(child: Child): ChildRow {
   return { ...child, key: decodeLossless(child.key) };
 }
 
-function preview({ masks }: Context, kv: KeyValue | undefined, revision?: number): Shown | undefined {
-  return (
-    kv && {
-      ...masks.show(kv.key, kv.value.subarray(0, PREVIEW_BYTES), kv.value.length),
-      revision: revision ?? kv.modRevision,
-    }
-  );
+function preview(
+  { masks }: Context,
+  kv: KeyValue | undefined,
+  revision: number,
+  at: number,
+): Shown | undefined {
+  const bytes = at < CHANGES_WITH_VALUES ? PREVIEW_BYTES : 0;
+  return kv && { ...masks.show(kv.key, kv.value.subarray(0, bytes), kv.value.length), revision };
 }
 
 /** The remaining time is unknown without a leader. */
@@ -101,18 +101,16 @@ export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo' | 'f
       : undefined;
     const plan =
       revert ?? (await planUndo(rpc, request.scope(), storedPast(rpc, request.count('revision')), limits));
-    // A plan that the page has abandoned must not replace the one that it shows.
+    // A plan that the page has abandoned must not take the room of one that a page shows.
     if (context.options.signal?.aborted) throw new ConsoleError('other', 'the preview was cancelled');
-    const id = randomUUID();
-    planned.current = { id, plan, owner: workspace, applied: 0, isStopped: false };
-    setTimeout(forget, UNDO_KEPT_MS, planned, id).unref();
+    const id = planned.add(plan, workspace);
     const counts = { create: 0, change: 0, delete: 0 };
     for (const { kind } of plan.changes) counts[kind]++;
-    const changes = plan.changes.slice(0, UNDO_CHANGES_SHOWN).map(({ key, kind, current, past }) => ({
+    const changes = plan.changes.slice(0, request.count('limit')).map(({ key, kind, current, past }, at) => ({
       ...{ key: decodeLossless(key), kind },
       ...{
-        before: preview(context, current, plan.currentRevision),
-        after: preview(context, past, plan.pastRevision),
+        before: preview(context, current, plan.currentRevision, at),
+        after: preview(context, past, plan.pastRevision, at),
       },
     }));
     const leasesGone = plan.skipped.length + plan.changes.filter(({ isLeaseGone }) => isLeaseGone).length;
@@ -133,13 +131,9 @@ export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo' | 'f
 
   async followUndo({ planned, workspace }, request) {
     // This request may overtake the one that applies the plan.
-    const undo = planned.running.get(request.text('id')) ?? planned.current;
-    if (undo?.id !== request.text('id') || undo.owner !== workspace) return {};
+    const undo = planned.find(request.text('id'), workspace);
+    if (undo === undefined) return {};
     undo.isStopped ||= request.is('stop');
     return { applied: undo.applied };
   },
 };
-
-function forget(planned: Context['planned'], id: string): void {
-  if (planned.current?.id === id) planned.current = undefined;
-}

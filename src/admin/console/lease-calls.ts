@@ -1,17 +1,19 @@
-/** The calls about one lease, and about one lock or election. */
+/** The calls about one lease, and about locks and elections. */
 import { createHash } from 'node:crypto';
 import { decodeLossless, encodeLossless, rangeOfSpan, spanOfPrefix } from '../../base/stdx/index.js';
 import type { KeyValue } from '../../rpc/wire/index.js';
-import type { LeaseDetails } from './admin-protocol.js';
+import { readLeases } from '../inspect/index.js';
+import { type LeaseDetails, lockNameOf } from './admin-protocol.js';
 import type { Context, Handlers } from './context.js';
 import { ConsoleError, failureOf } from './failure.js';
 import { leaseOf } from './key-calls.js';
-import { CONTENDER_VALUE_BYTES, CONTENDERS_MAX, CONTENDERS_SHOWN, LEASE_KEYS_SHOWN } from './limits.js';
+import { CONTENDER_VALUE_BYTES, CONTENDERS_MAX } from './limits.js';
 
 /** Undefined if the lease has ended. The cluster denies it to a user who may not read all of its keys. */
 async function detailsOf(
   { rpc, options, serializable }: Context,
   id: bigint,
+  limit: number,
 ): Promise<LeaseDetails | undefined> {
   if (serializable)
     throw new ConsoleError('unavailable', 'only the leader knows the remaining time of a lease');
@@ -19,7 +21,7 @@ async function detailsOf(
   if (grantedTtl === 0) return undefined;
   const names = keys.map((key) => decodeLossless(key)).sort();
   const digest = createHash('sha256').update(JSON.stringify(names)).digest('base64');
-  return { ttl, grantedTtl, keys: names.slice(0, LEASE_KEYS_SHOWN), total: names.length, digest };
+  return { ttl, grantedTtl, keys: names.slice(0, limit), total: names.length, digest };
 }
 
 /** The oldest first. */
@@ -31,10 +33,21 @@ async function contendersOf({ rpc, options, serializable }: Context, prefix: str
   return kvs.toSorted((a, b) => a.createRevision - b.createRevision);
 }
 
-export const LEASE_READS: Handlers<'lease' | 'lock'> = {
+export const LEASE_READS: Handlers<'lease' | 'locks' | 'lock'> = {
   async lease(context, request) {
-    const lease = await detailsOf(context, request.leaseId('id'));
+    const lease = await detailsOf(context, request.leaseId('id'), request.count('limit'));
     return lease === undefined ? {} : { lease };
+  },
+
+  async locks({ rpc, options }, request) {
+    const names = new Set<string>();
+    const total = await readLeases(rpc, { limit: request.count('limit') }, options, ({ id, keys }) => {
+      for (const key of keys) {
+        const name = lockNameOf(decodeLossless(key), id.toString(16));
+        if (name !== undefined) names.add(name);
+      }
+    });
+    return { names: [...names].sort(), total };
   },
 
   /** In etcd's recipe, each contender writes a key below the name, and the oldest key wins. */
@@ -54,7 +67,7 @@ export const LEASE_READS: Handlers<'lease' | 'lock'> = {
         });
       all.push(...kvs);
     }
-    const queue = all.slice(0, CONTENDERS_SHOWN).map(async ({ key, value, createRevision, lease }) => ({
+    const queue = all.slice(0, request.count('limit')).map(async ({ key, value, createRevision, lease }) => ({
       key: decodeLossless(key),
       value: masks.show(key, value.subarray(0, CONTENDER_VALUE_BYTES), value.length).text,
       createRevision,
@@ -68,7 +81,7 @@ export const LEASE_WRITES: Handlers<'revokeLease'> = {
   /** A revocation cannot be part of a transaction, so the keys are compared just before it. */
   async revokeLease(context, request) {
     const id = request.leaseId('id');
-    const lease = await detailsOf(context, id);
+    const lease = await detailsOf(context, id, 1);
     const isAgreed = request.is('force') || lease?.digest === request.text('digest');
     if (lease === undefined || !isAgreed) return { succeeded: false, deleted: 0 };
     context.audit('revoke-lease', { lease: request.text('id'), keys: lease.total, first: lease.keys[0] });

@@ -34,21 +34,18 @@ export const CHANGES_PER_REVISION = 4;
 /** About how much of its history etcd replays when a screen opens. It holds several times that in memory meanwhile. */
 export const REPLAYED_BYTES = 2 * 1024 * 1024;
 export const REPLAYED_REVISIONS_MIN = 40;
-export const UNDO_CHANGES_SHOWN = 50;
-/** A planned undo stays in memory until it is applied or replaced. There is one for each console. */
+/** The changes of a preview that come with the beginnings of their values. The page asks for those of the others. */
+export const CHANGES_WITH_VALUES = 50;
+/** The memory of all undos that are planned and not yet applied, and the least that one counts for. */
 export const UNDO_BYTES_MAX = 128 * 1024 * 1024;
+export const UNDO_BYTES_MIN = 128 * 1024;
 export const UNDO_KEPT_MS = 10 * 60_000;
 
 /** A member converts a page of an export in one event-loop iteration, and in its own memory. */
 export const MEMBER_PAGE = { keysMax: 1000, bytes: 256 * 1024 };
-export const USAGE_PREFIXES_SHOWN = 50;
-/** Each user and role costs a request. */
-export const ACCESS_NAMES_MAX = 200;
 
-export const LEASE_KEYS_SHOWN = 200;
 /** The keys of a lock are read at once, to sort them by age. The time of each one that is shown costs a request. */
 export const CONTENDERS_MAX = 2000;
-export const CONTENDERS_SHOWN = 20;
 export const CONTENDER_VALUE_BYTES = 200;
 
 export const MAINTENANCE_TIMEOUT_MS = 30 * 60_000;

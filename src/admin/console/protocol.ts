@@ -1,6 +1,7 @@
 /**
  * What the console's page and its server say to each other. Each call is a POST of JSON to `api/NAME`. Keys and values are
  * strings in which a byte that is not UTF-8 is a lone surrogate (stdx/lossless-text.ts). IDs are hexadecimal.
+ * A `limit` is the number of rows that the page wants, which it raises when the user asks for more.
  */
 import type { RecentSlowRequest } from '../doctor/index.js';
 import type { AdminCalls } from './admin-protocol.js';
@@ -12,6 +13,7 @@ export {
   type AccessChange,
   type Contender,
   type LeaseDetails,
+  lockNameOf,
   lockoutBy,
   type Permission,
 } from './admin-protocol.js';
@@ -20,6 +22,7 @@ export {
   type Comparison,
   MOVE_KEYS_MAX,
   type MoveRow,
+  type Rights,
   type Scanned,
   type ScanPlace,
   type Scope,
@@ -36,21 +39,33 @@ export interface Calls extends AdminCalls, TransferCalls {
 
   children: [{ prefix: string; separator: string; start: string; limit: number }, ChildrenPage];
   search: [{ pattern: string; inValues: boolean; start: string; revision: number }, SearchPage];
+  /** Those of the keys that do not exist now. */
+  missing: [{ entries: { key: string }[] }, { keys: string[] }];
   get: [{ key: string; reveal: boolean }, { entry?: Entry }];
-  history: [Scope & { before: number; after: number; reveal: boolean; isBrief?: boolean }, HistoryPage];
+  /** `limit` counts the changes of each revision. */
+  history: [
+    Scope & { before: number; after: number; reveal: boolean; isBrief?: boolean; limit?: number },
+    HistoryPage,
+  ];
   /** The whole of a value that was cut. */
   valueAt: [{ key: string; revision: number; reveal: boolean }, Shown];
   /** With `isOneRevision`, only the revision that follows `revision` is undone. */
-  planUndo: [Scope & { revision: number; detach: boolean; isOneRevision?: boolean }, UndoPreview];
-  usage: [{ prefix: string; separator: string; isFirst: boolean }, UsageSoFar];
+  planUndo: [
+    Scope & { revision: number; detach: boolean; isOneRevision?: boolean; limit: number },
+    UndoPreview,
+  ];
+  usage: [{ prefix: string; separator: string; isFirst: boolean; limit: number }, UsageSoFar];
   writers: [{ after: number; depth: number }, { revision: number; changes: WrittenPrefix[] }];
   clients: [Empty, { members: string[]; clients: ClientRow[] }];
   watches: [Empty, Watches];
-  leases: [Empty, { leases: LeaseRow[]; total: number }];
-  access: [Empty, Access];
+  leases: [{ limit: number }, { leases: LeaseRow[]; total: number }];
+  access: [{ limit: number }, Access];
   explain: [{ user: string; access: 'read' | 'write'; key: string }, { grant?: GrantRow; roles: string[] }];
 
-  applyUndo: [{ id: string }, { outcome: 'done' | 'conflict' | 'stopped'; applied: number; keys: string[] }];
+  applyUndo: [
+    { id: string },
+    { outcome: 'done' | 'conflict' | 'stopped' | 'expired'; applied: number; keys: string[] },
+  ];
   /** With `stop`, the undo ends after the transaction in flight. `applied` is absent once it has ended. */
   followUndo: [{ id: string; stop: boolean }, { applied?: number }];
   compact: [{ revision: number }, Empty];
@@ -350,7 +365,7 @@ export interface ClientRow {
 export interface UndoPreview {
   readonly id: string;
   readonly counts: Readonly<Record<ChangeRow['kind'], number>>;
-  /** The first few. */
+  /** The first `limit`. */
   readonly changes: readonly ChangeRow[];
   readonly transactions: number;
   /** The number of keys whose lease has ended. */

@@ -3,13 +3,12 @@
 import {
   decodeLossless,
   EMPTY_BYTES,
-  equalBytes,
   type KeySpan,
   spanOfPrefix,
   spanOfRange,
 } from '../../base/stdx/index.js';
-import { CompareResult, CompareTarget } from '../../rpc/wire/index.js';
-import { grantsOfUser, writableSpans } from '../inspect/index.js';
+import { CompareResult, CompareTarget, type KeyValue } from '../../rpc/wire/index.js';
+import { grantsOfUser, readableSpans, writableSpans } from '../inspect/index.js';
 import {
   applyMoves,
   compareEntries,
@@ -18,6 +17,7 @@ import {
   type KeyEntry,
   planMoves,
   putEntries,
+  readKeys,
   readPage,
   type Scan,
   type ScanPage,
@@ -55,71 +55,87 @@ function entryIn(entry: Fields): KeyEntry {
   return { key: entry.bytes('key'), value: entry.bytes('value'), lease };
 }
 
-export const TRANSFER_READS: Handlers<'export' | 'compare' | 'planMove' | 'rights' | 'undoable'> = {
-  async export(context, request) {
-    const { rpc, masks, user, options, audit } = context;
-    const scan = scanOf(context, spanOfPrefix(request.bytes('prefix')), request);
-    const page = await readPage(rpc, { ...scan, user }, options);
-    const open = page.kvs.filter(({ key }) => !masks.covers(key));
-    const kvs = request.is('reveal') ? page.kvs : open;
-    if (kvs.length > open.length)
-      audit('reveal', { prefix: request.text('prefix'), keys: kvs.length - open.length });
-    const withheld = page.kvs.length - kvs.length;
-    return { ...scanned(page), entries: kvs.map(fileEntryOf), withheld, restricted: page.restricted };
-  },
+export const TRANSFER_READS: Handlers<'export' | 'missing' | 'compare' | 'planMove' | 'rights' | 'undoable'> =
+  {
+    async export(context, request) {
+      const { rpc, masks, user, options, audit } = context;
+      const scan = scanOf(context, spanOfPrefix(request.bytes('prefix')), request);
+      const page = await readPage(rpc, { ...scan, user }, options);
+      const open = page.kvs.filter(({ key }) => !masks.covers(key));
+      const kvs = request.is('reveal') ? page.kvs : open;
+      if (kvs.length > open.length)
+        audit('reveal', { prefix: request.text('prefix'), keys: kvs.length - open.length });
+      const withheld = page.kvs.length - kvs.length;
+      return { ...scanned(page), entries: kvs.map(fileEntryOf), withheld, restricted: page.restricted };
+    },
 
-  async compare({ rpc, masks, options }, request) {
-    let shown = request.count('shown', 0);
-    const compared = await compareEntries(rpc, request.list('entries').map(entryIn), options);
-    return {
-      comparisons: compared.map(({ kind, current, isLeaseGone }) => ({
-        ...{ kind, isLeaseGone, modRevision: current?.modRevision ?? 0 },
-        before:
-          kind === 'change' && shown-- > 0
-            ? masks.show(current!.key, current!.value, current!.value.length)
-            : undefined,
-      })),
-    };
-  },
+    async missing({ rpc, options }, request) {
+      const keys = request.list('entries').map((entry) => entry.bytes('key'));
+      const found = await readKeys(rpc, keys, options, { keysOnly: true });
+      return { keys: keys.filter((_, at) => found[at] === undefined).map((key) => decodeLossless(key)) };
+    },
 
-  async planMove(context, request) {
-    const { rpc, masks, options } = context;
-    const [from, to] = [request.bytes('key'), request.bytes('to')];
-    const page = await readPage(rpc, scanOf(context, spanOf(request), request), options);
-    const planned = await planMoves(rpc, page.kvs, [from, to], options);
-    const moves = planned.map(({ source: { key, value, modRevision, lease }, name, ...rest }) => ({
-      ...{ key: decodeLossless(key), to: decodeLossless(name), modRevision, ...rest, hasLease: lease !== 0n },
-      bytes: value.length + 4 * key.length + 2 * to.length,
-      losesMask: masks.covers(key) && !masks.covers(name),
-    }));
-    return { ...scanned(page), moves };
-  },
+    async compare({ rpc, masks, options }, request) {
+      let shown = request.count('shown', 0);
+      const compared = await compareEntries(rpc, request.list('entries').map(entryIn), options);
+      const before = ({ key, value, modRevision }: KeyValue) => ({
+        ...masks.show(key, shown-- > 0 ? value : EMPTY_BYTES, value.length),
+        revision: modRevision,
+      });
+      return {
+        comparisons: compared.map(({ kind, current, isLeaseGone }) => ({
+          ...{ kind, isLeaseGone, modRevision: current?.modRevision ?? 0 },
+          before: kind === 'change' ? before(current!) : undefined,
+        })),
+      };
+    },
 
-  async rights({ rpc, user, picture, options }, request) {
-    // A user who is known only by a certificate has no name here. The cluster still checks each write.
-    if (user === undefined || picture.facts.isAuthEnabled === false)
-      return { writesAll: true, writesSome: true };
-    const span = spanOf(request);
-    const [first] = writableSpans(await grantsOfUser(rpc, user, options), span);
-    const writesAll =
-      first !== undefined &&
-      equalBytes(first.start, span.start) &&
-      equalBytes(first.end ?? EMPTY_BYTES, span.end ?? EMPTY_BYTES);
-    return { writesAll, writesSome: first !== undefined };
-  },
+    async planMove(context, request) {
+      const { rpc, masks, options } = context;
+      const [from, to] = [request.bytes('key'), request.bytes('to')];
+      const page = await readPage(rpc, scanOf(context, spanOf(request), request), options);
+      const planned = await planMoves(rpc, page.kvs, [from, to], options);
+      const moves = planned.map(({ source: { key, value, modRevision, lease }, name, ...rest }) => ({
+        ...{
+          key: decodeLossless(key),
+          to: decodeLossless(name),
+          modRevision,
+          ...rest,
+          hasLease: lease !== 0n,
+        },
+        bytes: value.length + 4 * key.length + 2 * to.length,
+        losesMask: masks.covers(key) && !masks.covers(name),
+      }));
+      return { ...scanned(page), moves };
+    },
 
-  async undoable(context, request) {
-    const leastBytes = plannedBytesOf(EMPTY_BYTES, 0);
-    let scan = scanOf(context, spanOfPrefix(request.bytes('prefix')));
-    for (let bytes = 0; ;) {
-      const { kvs, next, revision, limit, remaining } = await readPage(context.rpc, scan, context.options);
-      for (const { key, value } of kvs) bytes += plannedBytesOf(key, value.length);
-      if (bytes + remaining * leastBytes > UNDO_SHARE_PROMISED * UNDO_BYTES_MAX) return { fits: false };
-      if (next === undefined) return { fits: true };
-      scan = { ...scan, start: next, revision, limit };
-    }
-  },
-};
+    async rights({ rpc, user, source, picture, options }) {
+      const name = user ?? source.certificateUser;
+      if (name === undefined || picture.facts.isAuthEnabled === false) return {};
+      const grants = await grantsOfUser(rpc, name, options);
+      const readable = readableSpans(grants, spanOfPrefix(EMPTY_BYTES));
+      const row = ({ start, end }: KeySpan) => ({
+        start: decodeLossless(start),
+        end: end && decodeLossless(end),
+      });
+      return {
+        readable: readable.map(row),
+        changeable: readable.flatMap((span) => writableSpans(grants, span)).map(row),
+      };
+    },
+
+    async undoable(context, request) {
+      const leastBytes = plannedBytesOf(EMPTY_BYTES, 0);
+      let scan = scanOf(context, spanOfPrefix(request.bytes('prefix')));
+      for (let bytes = 0; ;) {
+        const { kvs, next, revision, limit, remaining } = await readPage(context.rpc, scan, context.options);
+        for (const { key, value } of kvs) bytes += plannedBytesOf(key, value.length);
+        if (bytes + remaining * leastBytes > UNDO_SHARE_PROMISED * UNDO_BYTES_MAX) return { fits: false };
+        if (next === undefined) return { fits: true };
+        scan = { ...scan, start: next, revision, limit };
+      }
+    },
+  };
 
 export const TRANSFER_WRITES: Handlers<'put' | 'delete' | 'move'> = {
   async put({ rpc, audit }, request) {

@@ -11,11 +11,12 @@ export interface Scope {
   readonly isPrefix: boolean;
 }
 
-interface WholeValue {
+interface CurrentValue {
   /** Absent if it is masked. */
   readonly text?: string | undefined;
   readonly size: number;
   readonly isCut: boolean;
+  readonly revision: number;
 }
 
 /** Where a scan goes on. The first page has an empty `start` and revision 0, and the last one returns an empty `next`. */
@@ -34,11 +35,10 @@ export interface Scanned {
 
 export interface TransferCalls {
   export: [ScanPlace & { prefix: string; reveal: boolean }, ExportPage];
-  /** The first `shown` keys that differ come with their current value. */
+  /** The first `shown` keys that differ come with their current value, and the others with its size. */
   compare: [{ entries: readonly FileEntry[]; shown: number }, { comparisons: Comparison[] }];
   planMove: [ScanPlace & Scope & { to: string }, Scanned & { moves: MoveRow[] }];
-  /** Whether the user may write all keys of the scope, and whether any. */
-  rights: [Scope, { writesAll: boolean; writesSome: boolean }];
+  rights: [Record<string, never>, Rights];
   /** Whether Changes could restore the prefix after its deletion. */
   undoable: [{ prefix: string }, { fits: boolean }];
 
@@ -62,6 +62,16 @@ export interface TransferCalls {
   ];
 }
 
+/** An absent `end` is no end. */
+type Span = { readonly start: string; readonly end?: string | undefined };
+
+/** What the user's roles allow. Both lists are absent if the cluster cannot tell. */
+export interface Rights {
+  readonly readable?: readonly Span[];
+  /** The keys that the user may read and write. The console needs both, because it guards each write. */
+  readonly changeable?: readonly Span[];
+}
+
 export interface ExportPage extends Scanned {
   readonly entries: readonly FileEntry[];
   /** The number of masked keys that were left out. */
@@ -73,7 +83,7 @@ export interface Comparison {
   readonly kind: 'create' | 'change' | 'equal';
   readonly modRevision: number;
   readonly isLeaseGone: boolean;
-  readonly before?: WholeValue | undefined;
+  readonly before?: CurrentValue | undefined;
 }
 
 export interface MoveRow {

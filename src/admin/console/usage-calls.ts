@@ -6,7 +6,6 @@ import { decidingGrant, type Grant, grantsOfRole, UsageSum, writersSince } from 
 import type { Context, Handlers } from './context.js';
 import { ConsoleError, failureOf } from './failure.js';
 import { childRow } from './key-calls.js';
-import { ACCESS_NAMES_MAX, USAGE_PREFIXES_SHOWN } from './limits.js';
 import type { GrantRow, KeyRangeRow } from './protocol.js';
 
 function rangeRow({
@@ -55,7 +54,7 @@ export const USAGE_CALLS: Handlers<
       { ...place, ...(earlier && { start: earlier.next, revision: earlier.revision }) },
       options,
     );
-    const { sum, total } = earlier ?? { sum: new UsageSum(USAGE_PREFIXES_SHOWN), total: page.total };
+    const { sum, total } = earlier ?? { sum: new UsageSum(request.count('limit')), total: page.total };
     sum.add(page);
     workspace.usage = { prefix, sum, total, revision: page.revision, next: page.next };
     return {
@@ -113,8 +112,8 @@ export const USAGE_CALLS: Handlers<
     return { member: member === undefined ? '' : nameOf(member), ranges: rows, watchers, rangeCount };
   },
 
-  async leases({ inspector, options }) {
-    const { leases, total } = await inspector.leases(options);
+  async leases({ inspector, options }, request) {
+    const { leases, total } = await inspector.leases(request.count('limit'), options);
     return {
       leases: leases.map((lease) => ({
         ...lease,
@@ -125,19 +124,20 @@ export const USAGE_CALLS: Handlers<
     };
   },
 
-  async access(context) {
+  async access(context, request) {
+    const limit = request.count('limit');
     const { rpc, options } = context;
     const all = await allNames(context);
     const userNames = all?.users ?? [context.user!];
     const users = await Promise.all(
       userNames
-        .slice(0, ACCESS_NAMES_MAX)
+        .slice(0, limit)
         .map(async (name) => ({ name, roles: (await rpc.auth.userGet({ name }, options)).roles })),
     );
     const roleNames = all?.roles ?? users[0]!.roles;
     const roles = await Promise.all(
       roleNames
-        .slice(0, ACCESS_NAMES_MAX)
+        .slice(0, limit)
         .map(async (name) => ({ name, grants: (await grantsOfRole(rpc, name, options)).map(grantRow) })),
     );
     return { users, roles, userCount: userNames.length, roleCount: roleNames.length };

@@ -32,11 +32,10 @@ export const WRITE_CALLS: Handlers<
   'applyUndo' | 'compact' | 'defragment' | 'disarm' | 'moveLeader' | 'addLearner' | 'promote' | 'removeMember'
 > = {
   async applyUndo({ rpc, planned, workspace, audit }, request) {
-    const { current } = planned;
-    if (current?.id !== request.text('id') || current.owner !== workspace) {
-      throw new ConsoleError('other', 'this preview has expired: open it again');
-    }
-    planned.current = undefined;
+    const current = planned.find(request.text('id'), workspace);
+    if (current === undefined) return { outcome: 'expired', applied: 0, keys: [] };
+    if (current.isRunning) throw new ConsoleError('other', 'this restore is running already');
+    current.isRunning = true;
     const { changes, pastRevision } = current.plan;
     audit('undo', {
       revision: pastRevision,
@@ -47,9 +46,8 @@ export const WRITE_CALLS: Handlers<
       current.applied = applied;
       if (current.isStopped && applied < changes.length) throw STOPPED;
     };
-    planned.running.set(current.id, current);
     const result = await applyUndo(rpc, current.plan, { onProgress });
-    planned.running.delete(current.id);
+    planned.remove(request.text('id'));
     if (result.outcome === 'failed') {
       if (result.error === STOPPED) return { outcome: 'stopped', applied: result.applied, keys: [] };
       const failure = failureOf(result.error);

@@ -13,6 +13,7 @@ export {
   writableSpans,
 } from './grants.js';
 export { Inspector } from './inspector.js';
+export { readLeases } from './leases.js';
 export type { InspectedRpcs } from './ports.js';
 export { UsageSum } from './usage-sum.js';
 export { prefixOf, writersSince } from './writers.js';

@@ -7,7 +7,7 @@ import {
   type ChildrenResponse,
   HistoryRequest,
   type HistoryResponse,
-  LeasesResponse,
+  type LeaseSummary,
   SearchRequest,
   type SearchResponse,
   UsageRequest,
@@ -17,11 +17,9 @@ import { RangeReader, searchByRanges, usageByRanges } from './by-ranges.js';
 import { historyByWatch } from './by-watch.js';
 import { FollowedChildren } from './followed-children.js';
 import { grantsOfUser, readableSpans } from './grants.js';
+import { readLeases } from './leases.js';
 import type { InspectedRpcs, Sleep } from './ports.js';
 import { ValuePages } from './value-pages.js';
-
-/** Without the service, each lease costs a request. */
-const LEASES_ASKED_MAX = 100;
 
 export interface InspectorParts {
   readonly rpc: InspectedRpcs;
@@ -102,27 +100,21 @@ export class Inspector {
     );
   }
 
-  /** Without the service, the list has the first leases rather than the largest. */
-  leases(options: CallOptions = {}): Promise<LeasesResponse> {
-    const { lease, inspection } = this.#parts.rpc;
-    const oneByOne = async (): Promise<LeasesResponse> => {
-      const { header, leases: all } = await lease.leases({}, options);
-      const asked = all
-        .slice(0, LEASES_ASKED_MAX)
-        .map(({ id }) => lease.timeToLive({ id, keys: true }, options));
-      const leases = (await Promise.all(asked)).map(({ id, grantedTtl, keys }) => ({
-        id,
-        grantedTtl,
-        keys: keys.length,
-        key: keys.toSorted(compareBytes)[0] ?? EMPTY_BYTES,
-      }));
-      return LeasesResponse.create({
-        header,
-        leases: leases.sort((a, b) => b.keys - a.keys),
-        total: all.length,
-      });
-    };
-    return this.#either(() => inspection.leases({}, options), oneByOne);
+  /** The service names the leases with the most keys. Further ones, up to `limit` in all, are read one by one. */
+  async leases(limit: number, options: CallOptions = {}): Promise<{ leases: LeaseSummary[]; total: number }> {
+    const { rpc } = this.#parts;
+    const largest = await this.#either(
+      () => rpc.inspection.leases({}, options),
+      async () => undefined,
+    );
+    const leases = [...(largest?.leases ?? [])];
+    if (largest !== undefined && leases.length >= Math.min(limit, largest.total))
+      return { leases, total: largest.total };
+    const rest = { limit: limit - leases.length, except: new Set(leases.map(({ id }) => id)) };
+    const total = await readLeases(rpc, rest, options, ({ id, grantedTtl, keys }) => {
+      leases.push({ id, grantedTtl, keys: keys.length, key: keys.toSorted(compareBytes)[0] ?? EMPTY_BYTES });
+    });
+    return { leases: leases.sort((a, b) => b.keys - a.keys), total };
   }
 
   async #either<T>(byService: () => Promise<T>, without: () => Promise<T>): Promise<T> {

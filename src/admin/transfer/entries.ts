@@ -37,11 +37,12 @@ export async function readKeys(
   client: WriteClient,
   keys: readonly Uint8Array[],
   options?: CallOptions,
+  { keysOnly = false } = {},
 ): Promise<(KeyValue | undefined)[]> {
   const found: (KeyValue | undefined)[] = [];
   await sendInParts(keys, decodeLossless, async (part) => {
     const { responses } = await client.kv.txn(
-      { success: part.map((key) => ({ requestRange: { key } })) },
+      { success: part.map((key) => ({ requestRange: { key, keysOnly } })) },
       options,
     );
     found.push(...responses.map(({ responseRange }) => responseRange!.kvs[0]));

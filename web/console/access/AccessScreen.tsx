@@ -1,22 +1,33 @@
 /** Answers "may this user do that?" with the rule that decides, and lists the users and roles. */
+
 import type { JSX } from '@solidjs/web';
 import { createMemo, For, Show } from 'solid-js';
 import type { Access } from '../../../src/admin/console/protocol.js';
+import { createLimit } from '../parts/more.js';
 import { Command, commandLine, Problem, rangeText } from '../parts/small.js';
 import { call } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
-import { load } from '../shell/load.js';
+import { load, loadEvery } from '../shell/load.js';
 import { go, hrefWith, parameter } from '../shell/route.js';
 import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { grantText } from './access-dialogs.js';
 import { Roles, Users } from './Lists.js';
 
+const REFRESH_MS = 5000;
+/** Each user and role costs a request. */
+const NAMES_SHOWN = 200;
+
 export function AccessScreen(): JSX.Element {
-  const access = load(
+  const [limit, raise] = createLimit(NAMES_SHOWN);
+  const access = loadEvery(
+    REFRESH_MS,
     () => '',
-    (_, signal) => call('access', {}, signal),
+    (_, signal) => call('access', { limit: limit() }, signal),
   );
+  // A refresh that finds nothing new must not replace the buttons under the pointer.
+  const lists = createMemo(access.value, { equals: (a, b) => JSON.stringify(a) === JSON.stringify(b) });
+  const showMore = () => [raise(), access.reload()];
   return (
     <div class="screen narrow">
       <h1>{t('access.title')}</h1>
@@ -29,13 +40,13 @@ export function AccessScreen(): JSX.Element {
         </section>
       </Show>
       <Problem failure={access.failure()} />
-      <Show when={access.value()?.users.length}>
-        <AccessCheck access={access.value()!} />
+      <Show when={lists()?.users.length}>
+        <AccessCheck access={lists()!} />
       </Show>
-      <Show when={access.value()}>
+      <Show when={lists()}>
         <div class="access-lists">
-          <Users access={access.value()!} onDone={access.reload} />
-          <Roles access={access.value()!} onDone={access.reload} />
+          <Users access={lists()!} onDone={access.reload} onMore={showMore} />
+          <Roles access={lists()!} onDone={access.reload} onMore={showMore} />
         </div>
       </Show>
     </div>

@@ -1,11 +1,13 @@
 /** The users and the roles, with the buttons that change them. */
+
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
+import { More } from '../parts/more.js';
 import { openSheet } from '../parts/sheet.js';
 import { rangeText } from '../parts/small.js';
 import { cluster, hasLeader } from '../shell/live.js';
 import { hrefWith } from '../shell/route.js';
-import { count, safe } from '../texts/format.js';
+import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import {
   AddRole,
@@ -42,15 +44,9 @@ function Opener(props: {
   );
 }
 
-function More(props: { readonly n: number }): JSX.Element {
-  return (
-    <Show when={props.n > 0}>
-      <p class="history-end quiet small">{t('page.more', { n: count(props.n) })}</p>
-    </Show>
-  );
-}
+type ListProps = Shared & { readonly onMore: () => void };
 
-export function Users(props: Shared): JSX.Element {
+export function Users(props: ListProps): JSX.Element {
   return (
     <section class="card flush">
       <header class="card-head">
@@ -85,7 +81,7 @@ export function Users(props: Shared): JSX.Element {
           </div>
         )}
       </For>
-      <More n={props.access.userCount - props.access.users.length} />
+      <More shown={props.access.users.length} total={props.access.userCount} onMore={props.onMore} />
       <Show when={!cluster().session.isRoot}>
         <p class="notice small">{t('access.own')}</p>
       </Show>
@@ -93,7 +89,7 @@ export function Users(props: Shared): JSX.Element {
   );
 }
 
-export function Roles(props: Shared): JSX.Element {
+export function Roles(props: ListProps): JSX.Element {
   return (
     <section class="card flush">
       <header class="card-head">
@@ -130,7 +126,7 @@ export function Roles(props: Shared): JSX.Element {
           </div>
         )}
       </For>
-      <More n={props.access.roleCount - props.access.roles.length} />
+      <More shown={props.access.roles.length} total={props.access.roleCount} onMore={props.onMore} />
     </section>
   );
 }

@@ -1,4 +1,5 @@
 /** The dialogs that change users and roles. Each makes one change, which is one command of `quoinctl`. */
+
 import type { JSX } from '@solidjs/web';
 import { createSignal, For, Show, untrack } from 'solid-js';
 import {
@@ -8,6 +9,7 @@ import {
   lockoutBy,
   type Permission,
 } from '../../../src/admin/console/protocol.js';
+import { More } from '../parts/more.js';
 import { Confirm } from '../parts/sheet.js';
 import { Choice, commandLine, rangeText } from '../parts/small.js';
 import { call } from '../shell/api.js';
@@ -185,6 +187,7 @@ export function GrantRole(props: Shared & { readonly user: string }): JSX.Elemen
           <For each={roles}>{(name) => <option>{safe(name)}</option>}</For>
         </select>
       </label>
+      <More shown={access.roles.length} total={access.roleCount} beyond={t('grant-role.beyond')} />
       <Grants access={props.access} role={role()} />
     </Change>
   );

@@ -1,38 +1,42 @@
 /** The preview of a change to many keys. Each key opens to show its difference. */
+
 import type { JSX } from '@solidjs/web';
 import { createSignal, For, Show, untrack } from 'solid-js';
 import type { ChangeRow } from '../../../src/admin/console/protocol.js';
-import { count, safe } from '../texts/format.js';
+import { More } from '../parts/more.js';
+import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { Difference } from '../values/Difference.js';
 
+export const CHANGES_SHOWN = 50;
 const OPEN_CHANGES_MAX = 3;
 
 export function ChangeList(props: {
   readonly changes: readonly ChangeRow[];
   readonly total: number;
+  readonly onMore: () => void;
 }): JSX.Element {
   return (
-    <div class="change-list">
-      <For each={props.changes}>
-        {(change) => {
-          const [isOpen, setOpen] = createSignal(untrack(() => props.total) <= OPEN_CHANGES_MAX);
-          return (
-            <details open={isOpen()} onToggle={(event) => setOpen(event.currentTarget.open)}>
-              <summary>
-                <span class={`tag ${change.kind}`}>{t(`plan.${change.kind}`)}</span>{' '}
-                <span class="mono">{safe(change.key)}</span>
-              </summary>
-              <Show when={isOpen()}>
-                <Difference name={change.key} before={change.before} after={change.after} linesMax={20} />
-              </Show>
-            </details>
-          );
-        }}
-      </For>
-      <Show when={props.total > props.changes.length}>
-        <p class="quiet small">{t('tree.more', { n: count(props.total - props.changes.length) })}</p>
-      </Show>
-    </div>
+    <>
+      <div class="change-list">
+        <For each={props.changes}>
+          {(change) => {
+            const [isOpen, setOpen] = createSignal(untrack(() => props.total) <= OPEN_CHANGES_MAX);
+            return (
+              <details open={isOpen()} onToggle={(event) => setOpen(event.currentTarget.open)}>
+                <summary>
+                  <span class={`tag ${change.kind}`}>{t(`plan.${change.kind}`)}</span>{' '}
+                  <span class="mono">{safe(change.key)}</span>
+                </summary>
+                <Show when={isOpen()}>
+                  <Difference name={change.key} before={change.before} after={change.after} linesMax={20} />
+                </Show>
+              </details>
+            );
+          }}
+        </For>
+      </div>
+      <More shown={props.changes.length} total={props.total} onMore={props.onMore} />
+    </>
   );
 }

@@ -1,4 +1,5 @@
 /** What happened below a prefix, deletions included. */
+
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, For, Show } from 'solid-js';
 import { nameOfShown, shownName } from '../../../src/base/stdx/index.js';
@@ -7,6 +8,7 @@ import { go, hrefWith, parameter } from '../shell/route.js';
 import { count } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { History } from './History.js';
+import { RestorePrefixButton } from './Restore.js';
 
 const PERIODS = ['5', '15', '60', '1440'] as const;
 
@@ -64,7 +66,10 @@ export function ChangesScreen(): JSX.Element {
   const position = () => dragged() ?? (upTo() || cluster().revision);
   return (
     <div class="screen narrow">
-      <h1>{t('changes.title')}</h1>
+      <header class="screen-head">
+        <h1>{t('changes.title')}</h1>
+        <RestorePrefixButton prefix={prefix()} revision={upTo()} />
+      </header>
       <div class="card changes-tools">
         <PrefixField prefix={prefix()} />
         <Period />

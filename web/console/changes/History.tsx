@@ -1,19 +1,23 @@
-/** The changes of a key or a prefix, newest first, each with its diff and a way to undo it. */
+/** The changes of a key or a prefix, newest first, each with its diff and the ways back. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, For, Show, untrack } from 'solid-js';
-import type { ChangeRow, HistoryPage, RevisionRow, Scope } from '../../../src/admin/console/protocol.js';
-import { openSheet } from '../parts/sheet.js';
+import type { HistoryPage, RevisionRow, Scope } from '../../../src/admin/console/protocol.js';
+import { createLimit, More } from '../parts/more.js';
 import { Problem, Restricted } from '../parts/small.js';
+import { call } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
+import { load } from '../shell/load.js';
 import { href } from '../shell/route.js';
 import { clock, count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { Difference } from '../values/Difference.js';
 import { BRIEF_ROWS, historyFeed } from './history-feed.js';
-import { Restore } from './Restore.js';
+import { prefixOfChanges, WaysBack } from './WaysBack.js';
 
 /** The list stands still for this long after the pointer has moved over it, so that a click hits what it aims at. */
 const POINTER_REST_MS = 1500;
+/** The inspection service lists at most this many changes of one revision. */
+const CHANGES_MAX = 1000;
 
 /** A change without a time counts as within the period unless it is known to be older. */
 function inPeriod(page: HistoryPage | undefined, periodMs = 0) {
@@ -78,6 +82,8 @@ export function History(props: HistoryProps): JSX.Element {
               isBrief={props.isBrief === true}
               reveal={props.reveal}
               compactRevision={feed.page()?.compactRevision ?? 0}
+              isNewest={row === rows()[0] && !props.before}
+              isOldest={row === rows().at(-1)}
             />
           )}
         </For>
@@ -106,27 +112,21 @@ export function History(props: HistoryProps): JSX.Element {
   );
 }
 
-/** Widens a common prefix to whole parts of a key, but not beyond the prefix that is shown. */
-function prefixToRestore({ commonPrefix }: RevisionRow, { key }: Scope): string {
-  return commonPrefix.slice(0, Math.max(key.length, commonPrefix.lastIndexOf('/') + 1)) || commonPrefix;
-}
-
 function Revision(props: {
   readonly row: RevisionRow;
   readonly scope: Scope;
   readonly isBrief: boolean;
   readonly reveal: boolean | undefined;
   readonly compactRevision: number;
+  readonly isNewest: boolean;
+  readonly isOldest: boolean;
 }): JSX.Element {
   const { row } = props;
   // Another scope has other rows.
   const scope = untrack(() => props.scope);
   const total = row.puts + row.deletes;
   const only = total === 1 ? row.changes[0] : undefined;
-  const target =
-    only === undefined
-      ? { key: prefixToRestore(row, scope), isPrefix: true }
-      : { key: only.key, isPrefix: false };
+  const prefix = prefixOfChanges(row, scope);
   const kind = only?.kind ?? (row.puts === 0 ? 'delete' : row.deletes === 0 ? 'write' : 'change');
   return (
     <li class={['revision', { brief: props.isBrief }]} data-testid="revision">
@@ -142,9 +142,9 @@ function Revision(props: {
           when={only}
           fallback={
             <span>
-              {t(target.key === '' ? 'history.many-anywhere' : 'history.many', {
+              {t(prefix === '' ? 'history.many-anywhere' : 'history.many', {
                 keys: keyCount(total),
-                prefix: safe(target.key),
+                prefix: safe(prefix),
               })}
             </span>
           }
@@ -157,12 +157,10 @@ function Revision(props: {
           <span class="quiet">{t('history.by', { user: safe(row.user) })}</span>
         </Show>
       </p>
-      <Show when={row.revision > props.compactRevision}>
-        <WaysBack row={row} target={target} />
-      </Show>
+      <WaysBack {...props} scope={scope} />
       <Show when={!props.isBrief}>
         <div class="revision-body">
-          <Show when={only} fallback={<Several changes={row.changes} total={total} />}>
+          <Show when={only} fallback={<Several row={row} scope={scope} />}>
             <Difference
               name={only!.key}
               before={only!.before}
@@ -180,32 +178,6 @@ function Revision(props: {
   );
 }
 
-function WaysBack(props: { readonly row: RevisionRow; readonly target: Scope }): JSX.Element {
-  const { row, target } = props;
-  const revision = row.revision - 1;
-  return (
-    <div class="buttons">
-      <Show when={target.isPrefix}>
-        <button
-          type="button"
-          onClick={() => openSheet(() => <Restore scope={target} revision={revision} isOneRevision />)}
-        >
-          {t('revert.button')}
-        </button>
-      </Show>
-      <button type="button" onClick={() => openSheet(() => <Restore scope={target} revision={revision} />)}>
-        {t(
-          target.isPrefix
-            ? 'undo.restore'
-            : row.changes[0]!.kind === 'create'
-              ? 'undo.undo'
-              : 'undo.put-back',
-        )}
-      </button>
-    </div>
-  );
-}
-
 function KeyLink(props: { readonly name: string }): JSX.Element {
   return (
     <a class="mono key-link" href={href('keys', { key: props.name })}>
@@ -214,10 +186,17 @@ function KeyLink(props: { readonly name: string }): JSX.Element {
   );
 }
 
-function Several(props: { readonly changes: readonly ChangeRow[]; readonly total: number }): JSX.Element {
+function Several({ row, scope }: { readonly row: RevisionRow; readonly scope: Scope }): JSX.Element {
+  const [limit, raise] = createLimit(Math.max(1, row.changes.length));
+  const bounds = { ...scope, after: row.revision - 1, before: row.revision + 1, reveal: false };
+  const longer = load(
+    () => limit() > row.changes.length,
+    async (isAsked, signal) => (isAsked ? call('history', { ...bounds, limit: limit() }, signal) : undefined),
+  );
+  const changes = () => longer.value()?.revisions[0]?.changes ?? row.changes;
   return (
     <div class="difference several">
-      <For each={props.changes}>
+      <For each={changes()}>
         {({ key, kind, before, after }) => (
           <>
             <p class={['line', { removed: kind === 'delete', added: kind === 'create' }]}>
@@ -230,9 +209,13 @@ function Several(props: { readonly changes: readonly ChangeRow[]; readonly total
           </>
         )}
       </For>
-      <Show when={props.total > props.changes.length}>
-        <p class="line gap">{t('tree.more', { n: count(props.total - props.changes.length) })}</p>
-      </Show>
+      <Problem failure={longer.failure()} />
+      <More
+        shown={changes().length}
+        total={row.puts + row.deletes}
+        beyond={limit() >= CHANGES_MAX ? t('history.longer-prefix') : undefined}
+        onMore={() => [raise(), longer.reload()]}
+      />
     </div>
   );
 }

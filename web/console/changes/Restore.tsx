@@ -1,48 +1,78 @@
 /** Brings a key or a prefix back to an earlier revision, after showing every consequence. */
+
 import type { JSX } from '@solidjs/web';
-import { createSignal, Show } from 'solid-js';
+import { createMemo, createSignal, Show, untrack } from 'solid-js';
 import type { Scope, UndoPreview } from '../../../src/admin/console/protocol.js';
 import { Consent, Progress, type Step } from '../keys/long-work.js';
-import { Confirm } from '../parts/sheet.js';
+import { createLimit } from '../parts/more.js';
+import { Confirm, openSheet } from '../parts/sheet.js';
 import { commandLine, Problem } from '../parts/small.js';
 import { CallError, call, sleep } from '../shell/api.js';
+import { cluster } from '../shell/live.js';
 import { load } from '../shell/load.js';
+import { lackingRight, mayChange } from '../shell/rights.js';
 import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
-import { ChangeList } from './ChangeList.js';
+import { CHANGES_SHOWN, ChangeList } from './ChangeList.js';
 
 const PROGRESS_MS = 500;
+/** A plan reads every key, so it begins only when the typing pauses for this long. */
+const TYPING_MS = 200;
 
-export function Restore(props: {
+/** Without a revision, the dialog begins at the present. */
+export function RestorePrefixButton(props: {
+  readonly prefix: string;
+  readonly revision?: number;
+}): JSX.Element {
+  const scope = () => ({ key: props.prefix, isPrefix: true });
+  const open = (): void =>
+    openSheet(Restore.bind(undefined, { scope: scope(), revision: props.revision || cluster().revision }));
+  return (
+    <Show when={mayChange(scope()) && cluster().revision > 1}>
+      <button type="button" onClick={open}>
+        {t('back.choose')}
+      </button>
+    </Show>
+  );
+}
+
+interface RestoreProps {
   readonly scope: Scope;
   readonly revision: number;
   /** Undoes only the revision that follows `revision`. */
   readonly isOneRevision?: boolean;
-}): JSX.Element {
-  const [key, setKey] = createSignal(props.scope.key);
-  const [detach, setDetach] = createSignal(false);
+}
+
+/** What the user has asked for, and the server's plan for it. */
+function createPlan({ scope, revision, isOneRevision = false }: RestoreProps) {
+  const [goal, setGoal] = createSignal({ ...scope, revision, isOneRevision, detach: false });
+  const [limit, raise] = createLimit(CHANGES_SHOWN);
+  const isValid = () => Number.isSafeInteger(goal().revision) && goal().revision >= 1;
+  const plan = load(goal, async (request, signal) => {
+    if (request.key !== scope.key || request.revision !== revision) await sleep(TYPING_MS);
+    if (!isValid()) throw new CallError('other', t('undo.no-revision'));
+    return call('planUndo', { ...request, limit: limit() }, signal);
+  });
+  const change = (part: Partial<ReturnType<typeof goal>>): void =>
+    void setGoal((old) => ({ ...old, ...part }));
+  return { goal, change, isValid, plan, showMore: () => [raise(), plan.reload()] };
+}
+
+export function Restore(props: RestoreProps): JSX.Element {
+  const { goal, change, isValid, plan, showMore } = createPlan(props);
   const [confirmedPlan, setConfirmedPlan] = createSignal<string>();
-  const plan = load(
-    () => ({
-      key: key(),
-      isPrefix: props.scope.isPrefix,
-      revision: props.revision,
-      detach: detach(),
-      isOneRevision: props.isOneRevision === true,
-    }),
-    (request, signal) => call('planUndo', request, signal),
-  );
   const total = () => Object.values(plan.value()?.counts ?? {}).reduce((sum, each) => sum + each, 0);
-  const name = () => safe(key()) || t('range.all');
+  const name = () => safe(goal().key) || t('range.all');
   const work = restoreWork(plan.reload);
   return (
     <Confirm
       title={
         props.isOneRevision
           ? t('revert.title', { revision: count(props.revision + 1) })
-          : t('undo.title', { key: name(), revision: count(props.revision) })
+          : t('undo.title', { key: name(), revision: isValid() ? count(goal().revision) : '…' })
       }
-      command={undoCommand({ ...props.scope, key: key() }, props, detach())}
+      command={isValid() ? undoCommand(goal()) : undefined}
+      obstacle={lackingRight(plan.value()?.changes.map(({ key }) => key) ?? [])}
       button={t('undo.run')}
       isDangerous={Boolean(plan.value()?.counts.delete)}
       isReady={total() > 0 && (plan.value()!.leasesDropped === 0 || confirmedPlan() === plan.value()!.id)}
@@ -54,17 +84,22 @@ export function Restore(props: {
         when={props.scope.isPrefix && !props.isOneRevision}
         fallback={props.isOneRevision && <p>{t('revert.help')}</p>}
       >
-        <ScopeField prefix={key()} onInput={setKey} />
+        <GoalFields
+          prefix={goal().key}
+          revision={goal().revision}
+          isDisabled={work.isRunning()}
+          onInput={change}
+        />
       </Show>
       <Problem failure={plan.failure()} needs={t('right.read', { key: name() })} />
       <Show when={plan.value()} fallback={<p class="quiet">{withoutPlan(plan.failure())}</p>}>
-        {(preview) => <Preview plan={preview()} total={total()} />}
+        {(preview) => <Preview plan={preview()} total={total()} onMore={showMore} />}
       </Show>
-      <Show when={detach() || plan.value()?.leasesGone}>
+      <Show when={goal().detach || plan.value()?.leasesGone}>
         <Consent
           text={t('undo.leases', { keys: keyCount(plan.value()?.leasesGone ?? 0) })}
-          isGiven={detach()}
-          onChange={setDetach}
+          isGiven={goal().detach}
+          onChange={(detach) => change({ detach })}
         />
       </Show>
       <Show when={plan.value()?.leasesDropped}>
@@ -80,11 +115,8 @@ export function Restore(props: {
   );
 }
 
-function undoCommand(
-  { key, isPrefix }: Scope,
-  goal: { readonly revision: number; readonly isOneRevision?: boolean },
-  detach: boolean,
-): string {
+function undoCommand(goal: Scope & { revision: number; isOneRevision: boolean; detach: boolean }): string {
+  const { key, isPrefix, detach } = goal;
   const to = goal.isOneRevision
     ? `--revision=${goal.revision + 1} --skip-changed`
     : `--to-revision=${goal.revision}`;
@@ -140,34 +172,64 @@ function restoreWork(onEarlyEnd: () => void) {
       </button>
     </Progress>
   );
-  return { run, View };
+  return { run, View, isRunning: () => progress() !== undefined };
 }
 
-function ScopeField(props: {
+function GoalFields(props: {
   readonly prefix: string;
-  readonly onInput: (prefix: string) => void;
+  readonly revision: number;
+  readonly isDisabled: boolean;
+  readonly onInput: (part: { key: string } | { revision: number }) => void;
 }): JSX.Element {
+  // The memo keeps the cluster's changes from setting a field again while the user types in it.
+  const oldest = createMemo(() => Math.max(1, cluster().compactRevision));
+  const newest = Math.max(...untrack(() => [cluster().revision, props.revision]));
+  const onRevision = (event: { currentTarget: HTMLInputElement }) =>
+    props.onInput({ revision: event.currentTarget.valueAsNumber });
+  const revision = () => (Number.isNaN(props.revision) ? '' : props.revision);
   return (
-    <label class="field">
-      {t('undo.scope')}
+    <fieldset class="stack bare" disabled={props.isDisabled}>
+      <p>{t('undo.scope')}</p>
+      <div class="field-pair">
+        <label class="field">
+          {t('table.prefix')}
+          <input
+            class="mono"
+            value={props.prefix}
+            placeholder={t('range.all')}
+            spellcheck="false"
+            onInput={(event) => props.onInput({ key: event.currentTarget.value })}
+          />
+        </label>
+        <label class="field">
+          {t('undo.revision', { oldest: count(oldest()), newest: count(newest) })}
+          <input type="number" value={revision()} onInput={onRevision} />
+        </label>
+      </div>
       <input
-        class="mono"
-        value={props.prefix}
-        spellcheck="false"
-        onInput={(event) => props.onInput(event.currentTarget.value)}
+        type="range"
+        aria-label={t('value.revision')}
+        min={oldest()}
+        max={newest}
+        value={revision()}
+        onInput={onRevision}
       />
-    </label>
+    </fieldset>
   );
 }
 
-function Preview(props: { readonly plan: UndoPreview; readonly total: number }): JSX.Element {
+function Preview(props: {
+  readonly plan: UndoPreview;
+  readonly total: number;
+  readonly onMore: () => void;
+}): JSX.Element {
   const since = () => props.plan.changedSince;
   return (
     <>
       <p data-testid="summary">
         {props.total === 0 ? t('undo.nothing') : t('undo.summary', props.plan.counts)}
       </p>
-      <ChangeList changes={props.plan.changes} total={props.total} />
+      <ChangeList changes={props.plan.changes} total={props.total} onMore={props.onMore} />
       <Show when={since().count > 0}>
         <p class="notice">
           {t('revert.changed-since', { keys: since().keys.map(safe).join(', '), n: count(since().count) })}

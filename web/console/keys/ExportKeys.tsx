@@ -78,7 +78,7 @@ export function ExportKeys(props: { readonly prefix: string }): JSX.Element {
   const flags = () => `--format=${format()}${cluster().staleFrom ? ' --consistency=s' : ''}`;
   const line = () => commandLine('export', [props.prefix], flags());
   return (
-    <Sheet title={t('export.title', { prefix: name() })}>
+    <Sheet title={t('export.title', { prefix: name() })} isRunning={progress() !== undefined}>
       <p>{t('export.help')}</p>
       <div>
         <Choice
@@ -105,7 +105,7 @@ export function ExportKeys(props: { readonly prefix: string }): JSX.Element {
         </button>
       </Progress>
       <footer class="buttons">
-        <button type="button" onClick={closeSheet}>
+        <button type="button" disabled={progress() !== undefined} onClick={closeSheet}>
           {t('page.cancel')}
         </button>
         <button type="button" class="primary" disabled={progress() !== undefined} onClick={() => void run()}>

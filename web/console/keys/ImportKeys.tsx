@@ -1,4 +1,5 @@
 /** Compares a file with the cluster, and writes the keys that differ. */
+
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, Show } from 'solid-js';
 import { BATCH_KEYS_MAX, type ChangeRow, type Comparison } from '../../../src/admin/console/protocol.js';
@@ -8,19 +9,24 @@ import {
   type KeyFile,
   KeyFileError,
   readKeyFile,
+  relocate,
+  sharedPrefixOf,
 } from '../../../src/admin/key-file/index.js';
 import { encodeLossless } from '../../../src/base/stdx/index.js';
-import { ChangeList } from '../changes/ChangeList.js';
+import { CHANGES_SHOWN, ChangeList } from '../changes/ChangeList.js';
+import { createLimit } from '../parts/more.js';
 import { Confirm } from '../parts/sheet.js';
 import { FileField, Problem, Prose } from '../parts/small.js';
-import { call } from '../shell/api.js';
+import { CallError, call, sleep } from '../shell/api.js';
 import { load } from '../shell/load.js';
+import { lackingRight } from '../shell/rights.js';
 import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { whole } from '../values/Difference.js';
 import { BatchWriter, Consent, Progress, type Step, Writing } from './long-work.js';
 
-const PREVIEW_CHANGES = 50;
+/** A comparison reads every key, so it begins only when the typing pauses for this long. */
+const TYPING_MS = 300;
 const SKIPPED_NAMES = 3;
 
 type Row = FileEntry & Comparison;
@@ -30,84 +36,138 @@ function batches<T extends FileEntry>(entries: readonly T[]): T[][] {
   return batchesOf(entries, BATCH_KEYS_MAX, ({ key, value }) => encodeLossless(key + key + value).length);
 }
 
-async function compare(
-  file: File,
-  isBase64: boolean,
-  signal: AbortSignal,
-  show: (step: Step) => void,
-): Promise<Compared | KeyFileError> {
-  let read: KeyFile;
-  try {
-    read = readKeyFile(new Uint8Array(await file.arrayBuffer()), isBase64);
-  } catch (error) {
-    if (error instanceof KeyFileError) return error;
-    throw error;
-  }
-  const rows: Row[] = [];
-  let shown = PREVIEW_CHANGES;
-  for (const entries of batches(read.entries)) {
-    show({ step: 'comparing', done: rows.length, total: read.entries.length });
-    const { comparisons } = await call('compare', { entries, shown }, signal);
-    rows.push(...entries.map((entry, at) => ({ ...entry, ...comparisons[at]! })));
-    shown -= comparisons.filter(({ before }) => before !== undefined).length;
-  }
-  return { rows, omitsLeases: read.omitsLeases, isPartial: read.isPartial };
+/** The prefix that the keys have in the file, and the one that replaces it. */
+interface Prefixes {
+  readonly from: string;
+  readonly to: string;
 }
 
-export function ImportKeys(): JSX.Element {
+async function compare(
+  file: KeyFile,
+  { from, to }: Prefixes,
+  signal: AbortSignal,
+  show: (step: Step) => void,
+): Promise<Compared> {
+  await sleep(TYPING_MS);
+  const moved = relocate(file.entries, from, to);
+  if ('problem' in moved)
+    throw new CallError('other', t(`import.${moved.problem}`, { key: safe(moved.key) }));
+  const rows: Row[] = [];
+  let shown = CHANGES_SHOWN;
+  for (const entries of batches(moved.entries)) {
+    show({ step: 'comparing', done: rows.length, total: file.entries.length });
+    const { comparisons } = await call('compare', { entries, shown }, signal);
+    rows.push(...entries.map((entry, at) => ({ ...entry, ...comparisons[at]! })));
+    shown = Math.max(0, shown - comparisons.filter(({ before }) => before !== undefined).length);
+  }
+  return { rows, omitsLeases: file.omitsLeases, isPartial: file.isPartial };
+}
+
+/** Keys from elsewhere go below the prefix that is open. */
+function proposedPrefixes({ entries }: KeyFile, open: string): Prefixes {
+  const from = sharedPrefixOf(entries);
+  return { from, to: from.startsWith(open) || open.startsWith(from) ? from : open };
+}
+
+/** The chosen file, and its comparison with the cluster. */
+function importSource(open: string) {
   const [file, setFile] = createSignal<File>();
-  const [attempt, setAttempt] = createSignal(0);
+  const [choices, setChoices] = createSignal(0);
   const [isBase64, setBase64] = createSignal(false);
-  const [detach, setDetach] = createSignal(false);
-  // Consent to drop a lease covers only the keys that were shown.
-  const renew = () => [setDetach(false), setAttempt((n) => n + 1)];
-  const writer = new BatchWriter(renew);
-  const loaded = load<unknown, Compared | KeyFileError | Step | undefined>(
-    () => [attempt(), isBase64()],
-    async (_, signal, show) => file() && compare(file()!, isBase64(), signal, show),
+  const [typed, setTyped] = createSignal<Prefixes>();
+  const [attempt, setAttempt] = createSignal(0);
+  const read = load(
+    () => [choices(), isBase64()],
+    async () => {
+      const bytes = await file()?.arrayBuffer();
+      try {
+        return bytes && { choice: choices(), keys: readKeyFile(new Uint8Array(bytes), isBase64()) };
+      } catch (error) {
+        if (error instanceof KeyFileError) return { error };
+        throw error;
+      }
+    },
+  );
+  const keys = () => read.value()?.keys;
+  const prefixes = createMemo(() => keys() && (typed() ?? proposedPrefixes(keys()!, open)));
+  const loaded = load<unknown, Compared | Step | undefined>(
+    () => [read.value()?.choice, prefixes(), attempt()],
+    async (_, signal, show) => keys() && compare(keys()!, prefixes()!, signal, show),
   );
   const part = <T,>(field: string): T | undefined =>
     field in (loaded.value() ?? {}) ? (loaded.value() as T) : undefined;
-  const [compared, problem] = [() => part<Compared>('rows'), () => part<KeyFileError>('problem')];
+  return {
+    ...{ prefixes, setTyped, setBase64 },
+    choose: (chosen: File | undefined) => [
+      setFile(chosen),
+      setBase64(false),
+      setTyped(undefined),
+      setChoices((n) => n + 1),
+    ],
+    compareAgain: () => setAttempt((n) => n + 1),
+    problem: () => read.value()?.error,
+    failure: () => read.failure() ?? loaded.failure(),
+    step: () => (loaded.failure() ? undefined : part<Step>('step')),
+    compared: () => part<Compared>('rows'),
+  };
+}
+
+async function write(batch: readonly Row[]): Promise<string | undefined> {
+  const entries = batch.map(({ key, value, lease, modRevision, isLeaseGone }) => ({
+    key,
+    value,
+    modRevision,
+    lease: isLeaseGone ? undefined : lease,
+  }));
+  const { succeeded, isLeaseGone } = await call('put', { entries });
+  return succeeded ? undefined : t(isLeaseGone ? 'work.lease-ended' : 'work.conflict');
+}
+
+export function ImportKeys(props: { readonly prefix: string }): JSX.Element {
+  const { compared, prefixes, problem, ...source } = importSource(props.prefix);
+  const [detach, setDetach] = createSignal(false);
+  // Consent to drop a lease covers only the keys that were shown.
+  const writer = new BatchWriter(() => [setDetach(false), source.compareAgain()]);
+  const reset = () => [setDetach(false), writer.clear()];
   const changes = createMemo(
     () =>
       compared()?.rows.filter(({ kind, isLeaseGone }) => kind !== 'equal' && (detach() || !isLeaseGone)) ??
       [],
   );
   const planned = createMemo(() => batches(changes()));
-  const choose = (chosen: File | undefined): void => {
-    writer.clear();
-    setFile(chosen);
-    setBase64(false);
-    renew();
-  };
   const run = async (): Promise<string | undefined> => {
-    const keys = keyCount(changes().length);
-    const isDone = await writer.run('import', planned(), async (batch) => {
-      const entries = batch.map(({ key, value, lease, modRevision, isLeaseGone }) => ({
-        key,
-        value,
-        modRevision,
-        lease: isLeaseGone ? undefined : lease,
-      }));
-      const { succeeded, isLeaseGone } = await call('put', { entries });
-      return succeeded ? undefined : t(isLeaseGone ? 'work.lease-ended' : 'work.conflict');
-    });
-    return isDone ? t('import.done', { keys }) : undefined;
+    const done = t('import.done', { keys: keyCount(changes().length) });
+    return (await writer.run('import', planned(), write)) ? done : undefined;
   };
   return (
     <Confirm
       title={t('import.title')}
       button={t('import.run')}
       isReady={changes().length > 0}
+      obstacle={lackingRight(changes().map(({ key }) => key))}
       needs={t('right.import')}
       run={run}
     >
-      <FileField label={<Prose text={t('import.help')} />} disabled={writer.isRunning} onChoose={choose} />
+      <FileField
+        label={<Prose text={t('import.help')} />}
+        disabled={writer.isRunning}
+        onChoose={(file) => [source.choose(file), reset()]}
+      />
+      <Show when={prefixes()}>
+        {(both) => (
+          <PrefixFields
+            prefixes={both()}
+            isDisabled={writer.isRunning}
+            onInput={(typed) => [source.setTyped(typed), reset()]}
+          />
+        )}
+      </Show>
       <Writing writer={writer} />
-      <Problem failure={loaded.failure()} needs={t('right.import')} />
-      <Show when={problem()}>{(error) => <BadFile error={error()} onBase64={() => setBase64(true)} />}</Show>
-      <Progress at={loaded.failure() ? undefined : part<Step>('step')} />
+      <Problem failure={source.failure()} needs={t('right.import')} />
+      <Show when={problem()}>
+        {(error) => <BadFile error={error()} onBase64={() => source.setBase64(true)} />}
+      </Show>
+      <Progress at={source.step()} />
       <Show when={!writer.isRunning && compared()}>
         {(all) => (
           <Preview
@@ -120,6 +180,38 @@ export function ImportKeys(): JSX.Element {
         )}
       </Show>
     </Confirm>
+  );
+}
+
+function PrefixFields(props: {
+  readonly prefixes: Prefixes;
+  readonly isDisabled: boolean;
+  readonly onInput: (prefixes: Prefixes) => void;
+}): JSX.Element {
+  const field = (name: keyof Prefixes) => (
+    <label class="field">
+      {t(`import.${name}`)}
+      <input
+        class="mono"
+        spellcheck="false"
+        disabled={props.isDisabled}
+        value={props.prefixes[name]}
+        onInput={(event) => props.onInput({ ...props.prefixes, [name]: event.currentTarget.value })}
+      />
+    </label>
+  );
+  return (
+    <>
+      <div class="field-pair">
+        {field('from')}
+        {field('to')}
+      </div>
+      <Show when={props.prefixes.from !== props.prefixes.to}>
+        <p class="notice">
+          {t('import.renames', { from: safe(props.prefixes.from), to: safe(props.prefixes.to) })}
+        </p>
+      </Show>
+    </>
   );
 }
 
@@ -156,16 +248,14 @@ function Preview(props: {
       .map(({ key }) => safe(key))
       .join(', ') + (ended().length > SKIPPED_NAMES ? ', …' : '');
   const leased = () => props.changes.filter(({ lease, isLeaseGone }) => lease && !isLeaseGone).length;
+  const [limit, raise] = createLimit(CHANGES_SHOWN);
   const shown = () =>
-    props.changes
-      .slice(0, PREVIEW_CHANGES)
-      .filter(({ kind, before }) => kind === 'create' || before !== undefined)
-      .map(({ key, value, kind, before }) => ({
-        key,
-        kind: kind as ChangeRow['kind'],
-        before,
-        after: whole(value),
-      }));
+    props.changes.slice(0, limit()).map(({ key, value, kind, before }) => ({
+      key,
+      kind: kind as ChangeRow['kind'],
+      before,
+      after: whole(value),
+    }));
   return (
     <>
       <p data-testid="summary">
@@ -194,7 +284,7 @@ function Preview(props: {
       <Show when={props.transactions > 1}>
         <p class="notice">{t('undo.transactions', { n: count(props.transactions) })}</p>
       </Show>
-      <ChangeList changes={shown()} total={props.changes.length} />
+      <ChangeList changes={shown()} total={props.changes.length} onMore={raise} />
     </>
   );
 }

@@ -1,9 +1,11 @@
 /** What can be done with a key besides editing it. */
+
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
 import type { Entry } from '../../../src/admin/console/protocol.js';
 import { openSheet } from '../parts/sheet.js';
 import { WriteButton } from '../parts/small.js';
+import { ALL_KEYS, mayChangeSome } from '../shell/rights.js';
 import { t } from '../texts/index.js';
 import { kindOf } from '../values/formats.js';
 import { DeleteKey } from './delete-dialogs.js';
@@ -28,7 +30,9 @@ export function KeyActions(props: {
       <Show when={props.isWritable && isReplaceable()}>
         <WriteButton onClick={open(UploadValue)}>{t('upload.button')}</WriteButton>
       </Show>
-      <WriteButton onClick={move('copy')}>{t('move.copy-button')}</WriteButton>
+      <Show when={mayChangeSome(ALL_KEYS)}>
+        <WriteButton onClick={move('copy')}>{t('move.copy-button')}</WriteButton>
+      </Show>
       <Show when={props.isWritable}>
         <WriteButton onClick={move('rename')}>{t('move.rename-button')}</WriteButton>
         <WriteButton onClick={open(DeleteKey)}>{t('value.delete')}</WriteButton>

@@ -9,6 +9,7 @@ import { Choice, download, Problem, WriteButton } from '../parts/small.js';
 import { call } from '../shell/api.js';
 import { now } from '../shell/live.js';
 import { load, onChanges } from '../shell/load.js';
+import { mayChange } from '../shell/rights.js';
 import { go, hrefWith, parameter } from '../shell/route.js';
 import { bytes, count, duration, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
@@ -25,7 +26,6 @@ import {
   visible,
 } from '../values/formats.js';
 import { KeyActions } from './KeyActions.js';
-import { writeRights } from './rights.js';
 import { ValueEditor } from './ValueEditor.js';
 
 /** A lease is renewed without a new revision, so its time is read again this often. */
@@ -167,7 +167,7 @@ function Value(props: ValueProps): JSX.Element {
     () => views().find((each) => each === parameter('view')) ?? bestView(text() ?? '', views()[0]!),
   );
   const rendered = createRendered(text, view);
-  const writes = writeRights(() => ({ key: props.name, isPrefix: false }));
+  const isWritable = () => mayChange({ key: props.name, isPrefix: false });
   const isEditable = () => text() !== undefined && (kind() === 'text' || kind() === 'json');
   return (
     <>
@@ -188,8 +188,8 @@ function Value(props: ValueProps): JSX.Element {
             {t('value.download')}
           </button>
         </Show>
-        <KeyActions name={props.name} entry={props.entry} isWritable={writes.all()} />
-        <Show when={isEditable() && writes.all()}>
+        <KeyActions name={props.name} entry={props.entry} isWritable={isWritable()} />
+        <Show when={isEditable() && isWritable()}>
           <WriteButton class="primary" onClick={props.onEdit}>
             {t('value.edit')}
           </WriteButton>

@@ -1,6 +1,8 @@
 /** Finds any key, and shows it. */
+
 import type { JSX } from '@solidjs/web';
 import { createMemo, Match, onCleanup, Show, Switch } from 'solid-js';
+import { encodeLossless, patternOfShown } from '../../../src/base/stdx/index.js';
 import { Choice } from '../parts/small.js';
 import { cluster } from '../shell/live.js';
 import { go, hrefWith, parameter } from '../shell/route.js';
@@ -14,7 +16,8 @@ import { Tree } from './tree.js';
 
 /** etcd has to send all keys for a search, so there it begins only when the typing pauses for this long. */
 const ETCD_TYPING_MS = 150;
-const PATTERN_CHARACTERS_MAX = 80;
+/** The limit of the inspection service. */
+const PATTERN_BYTES_MAX = 256;
 
 export function KeysScreen(): JSX.Element {
   const separator = createMemo(() => parameter('separator') ?? '/');
@@ -42,6 +45,11 @@ export function KeysScreen(): JSX.Element {
           />
         </div>
         <Switch>
+          <Match when={encodeLossless(patternOfShown(pattern())).length > PATTERN_BYTES_MAX}>
+            <p class="notice" role="alert">
+              {t('search.too-long', { n: PATTERN_BYTES_MAX })}
+            </p>
+          </Match>
           <Match when={pattern() !== '' && scope()} keyed>
             <SearchView pattern={pattern()} inValues={scope() === 'values'} />
           </Match>
@@ -84,7 +92,6 @@ function SearchField(props: { readonly pattern: string }): JSX.Element {
       class="mono"
       aria-label={t('search.button')}
       placeholder={t('search.placeholder')}
-      maxlength={PATTERN_CHARACTERS_MAX}
       spellcheck="false"
       value={props.pattern}
       onInput={(event) => onInput(event.currentTarget.value)}

@@ -1,12 +1,15 @@
 /** Renames or copies a key, or every key below a prefix. */
+
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, For, Show } from 'solid-js';
 import { MOVE_KEYS_MAX, type MoveRow, type Scope } from '../../../src/admin/console/protocol.js';
 import { batchesOf } from '../../../src/admin/key-file/index.js';
+import { createLimit, More } from '../parts/more.js';
 import { Confirm } from '../parts/sheet.js';
 import { Problem } from '../parts/small.js';
 import { CallError, call, sleep } from '../shell/api.js';
 import { load } from '../shell/load.js';
+import { lackingRight } from '../shell/rights.js';
 import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { BatchWriter, Consent, Progress, type Step, Writing } from './long-work.js';
@@ -103,6 +106,7 @@ export function MoveKeys({ scope, kind }: { readonly scope: Scope; readonly kind
       button={t(`move.${kind}`)}
       isDangerous={kind === 'rename' || overwrite()}
       isReady={moves().length > 0}
+      obstacle={lackingRight(moves().map(({ to }) => to))}
       needs={t('right.move')}
       run={run}
     >
@@ -135,10 +139,11 @@ export function MoveKeys({ scope, kind }: { readonly scope: Scope; readonly kind
 }
 
 function Names(props: { readonly moves: readonly MoveRow[] }): JSX.Element {
+  const [limit, raise] = createLimit(PREVIEW_KEYS);
   return (
     <Show when={props.moves.length > 0}>
       <div class="difference">
-        <For each={props.moves.slice(0, PREVIEW_KEYS)}>
+        <For each={props.moves.slice(0, limit())}>
           {({ key, to }) => (
             <p class="line same">
               <span class="sign" />
@@ -146,9 +151,7 @@ function Names(props: { readonly moves: readonly MoveRow[] }): JSX.Element {
             </p>
           )}
         </For>
-        <Show when={props.moves.length > PREVIEW_KEYS}>
-          <p class="line gap">{t('tree.more', { n: count(props.moves.length - PREVIEW_KEYS) })}</p>
-        </Show>
+        <More shown={limit()} total={props.moves.length} onMore={raise} />
       </div>
     </Show>
   );

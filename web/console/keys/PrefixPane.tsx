@@ -2,10 +2,12 @@
 import type { JSX } from '@solidjs/web';
 import { Match, Show, Switch } from 'solid-js';
 import { History } from '../changes/History.js';
+import { RestorePrefixButton } from '../changes/Restore.js';
 import { openSheet } from '../parts/sheet.js';
 import { Command, commandLine, WriteButton } from '../parts/small.js';
 import { call } from '../shell/api.js';
 import { load, onChanges } from '../shell/load.js';
+import { ALL_KEYS, mayChange, mayChangeSome } from '../shell/rights.js';
 import { href, hrefWith } from '../shell/route.js';
 import { keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
@@ -14,7 +16,6 @@ import { ExportKeys } from './ExportKeys.js';
 import { ImportKeys } from './ImportKeys.js';
 import { NewKey } from './key-dialogs.js';
 import { MoveKeys } from './MoveKeys.js';
-import { writeRights } from './rights.js';
 
 export function PrefixPane(props: { readonly prefix: string }): JSX.Element {
   const summary = load(
@@ -23,7 +24,7 @@ export function PrefixPane(props: { readonly prefix: string }): JSX.Element {
   );
   onChanges(async () => summary.reload());
   const total = () => summary.value()?.total;
-  const writes = writeRights(() => ({ key: props.prefix, isPrefix: true }));
+  const scope = () => ({ key: props.prefix, isPrefix: true });
   const open = (dialog: (props: { prefix: string }) => JSX.Element) => () =>
     openSheet(dialog.bind(undefined, { prefix: props.prefix }));
   return (
@@ -36,10 +37,13 @@ export function PrefixPane(props: { readonly prefix: string }): JSX.Element {
             <Command line={commandLine('put', ['/app/greeting', 'hello'])} />
           </Show>
           <div class="buttons">
-            <WriteButton onClick={open(ImportKeys)}>{t('import.button')}</WriteButton>
-            <WriteButton class="primary" onClick={open(NewKey)}>
-              {t('new.title')}
-            </WriteButton>
+            <RestorePrefixButton prefix="" />
+            <Show when={mayChangeSome(ALL_KEYS)}>
+              <WriteButton onClick={open(ImportKeys)}>{t('import.button')}</WriteButton>
+              <WriteButton class="primary" onClick={open(NewKey)}>
+                {t('new.title')}
+              </WriteButton>
+            </Show>
           </div>
         </div>
       </Match>
@@ -51,6 +55,9 @@ export function PrefixPane(props: { readonly prefix: string }): JSX.Element {
           <h2 class={['path', { mono: props.prefix !== '' }]}>{safe(props.prefix) || t('range.all')}</h2>
           <p class="facts small">
             <span data-testid="prefix-count">{total() === undefined ? '…' : keyCount(total()!)}</span>
+            <Show when={summary.value()?.restricted}>
+              <span class="quiet">{t('page.restricted')}</span>
+            </Show>
             <a href={href('usage', { prefix: props.prefix || undefined })}>{t('prefix.usage')}</a>
             <a href={href('changes', { prefix: props.prefix || undefined })}>{t('prefix.changes')}</a>
           </p>
@@ -61,13 +68,14 @@ export function PrefixPane(props: { readonly prefix: string }): JSX.Element {
           <button type="button" onClick={open(ExportKeys)}>
             {t('export.button')}
           </button>
-          <Show when={writes.some()}>
+          <Show when={mayChangeSome(scope())}>
             <WriteButton onClick={open(ImportKeys)}>{t('import.button')}</WriteButton>
           </Show>
+          <RestorePrefixButton prefix={props.prefix} />
           <Show when={props.prefix !== ''}>
-            <PrefixActions prefix={props.prefix} isWritable={writes.all()} />
+            <PrefixActions prefix={props.prefix} isWritable={mayChange(scope())} />
           </Show>
-          <Show when={writes.some()}>
+          <Show when={mayChangeSome(scope())}>
             <WriteButton class="primary" onClick={open(NewKey)}>
               {t('new.title')}
             </WriteButton>
@@ -86,7 +94,9 @@ function PrefixActions(props: { readonly prefix: string; readonly isWritable: bo
     openSheet(MoveKeys.bind(undefined, { scope: { key: props.prefix, isPrefix: true }, kind }));
   return (
     <>
-      <WriteButton onClick={move('copy')}>{t('move.copy-button')}</WriteButton>
+      <Show when={mayChangeSome(ALL_KEYS)}>
+        <WriteButton onClick={move('copy')}>{t('move.copy-button')}</WriteButton>
+      </Show>
       <Show when={props.isWritable}>
         <WriteButton onClick={move('rename')}>{t('move.rename-button')}</WriteButton>
         <WriteButton onClick={() => openSheet(DeletePrefix.bind(undefined, { prefix: props.prefix }))}>

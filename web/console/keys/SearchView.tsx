@@ -1,12 +1,12 @@
 /** The hits of a search, as they are found. It says "none" only when it has searched everything. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, Show } from 'solid-js';
-import type { SearchPage } from '../../../src/admin/console/protocol.js';
+import { BATCH_KEYS_MAX, type SearchPage } from '../../../src/admin/console/protocol.js';
 import { asciiLowerCase, firstLiteralOf, patternOfShown, printable } from '../../../src/base/stdx/index.js';
 import { Meter, Problem, Restricted } from '../parts/small.js';
 import { call, sleep } from '../shell/api.js';
-import { noteSearch } from '../shell/live.js';
-import { load } from '../shell/load.js';
+import { cluster, noteSearch } from '../shell/live.js';
+import { load, onChanges } from '../shell/load.js';
 import { parameter } from '../shell/route.js';
 import { count, percent, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
@@ -18,29 +18,61 @@ const HITS_PER_ROUND = 1000;
 const TWO_LINES_HEIGHT = 46;
 const PAUSE_POLL_MS = 50;
 
+/** Searches page by page, and waits while it has `hitsMax` hits. */
+async function find(
+  sought: { readonly pattern: string; readonly inValues: boolean },
+  hitsMax: () => number,
+  signal: AbortSignal,
+  show: (found: SearchPage) => void,
+): Promise<SearchPage> {
+  let found = await call('search', { ...sought, start: '', revision: 0 }, signal);
+  while (found.next !== '' && !signal.aborted) {
+    show(found);
+    while (found.hits.length >= hitsMax() && !signal.aborted) await sleep(PAUSE_POLL_MS);
+    const { hits, scanned, next } = await call(
+      'search',
+      { ...sought, start: found.next, revision: found.revision },
+      signal,
+    );
+    found = { ...found, next, hits: [...found.hits, ...hits], scanned: found.scanned + scanned };
+  }
+  return found;
+}
+
+/** Leaves out the hits that were deleted after the search. Searching again is costly, so it checks those in view. */
+function existingHits(found: () => SearchPage | undefined) {
+  const deleted = new WeakSet<object>();
+  const [checks, setChecks] = createSignal(0);
+  const isOld = () => found() !== undefined && cluster().revision > found()!.revision;
+  let inView: SearchPage['hits'] = [];
+  const check = async (signal: AbortSignal): Promise<void> => {
+    const asked = inView.slice(0, BATCH_KEYS_MAX);
+    if (!isOld() || asked.length === 0) return;
+    const { keys } = await call('missing', { entries: asked.map(({ key }) => ({ key })) }, signal);
+    for (const hit of asked) if (keys.includes(hit.key)) deleted.add(hit);
+    if (keys.length > 0) setChecks((n) => n + 1);
+  };
+  onChanges(check, () => `${inView[0]?.key} ${inView.at(-1)?.key}`);
+  const hits = createMemo(() => {
+    checks();
+    return found()?.hits.filter((hit) => !deleted.has(hit)) ?? [];
+  });
+  return { hits, isOld, onView: (rows: SearchPage['hits']): void => void (inView = rows) };
+}
+
 export function SearchView(props: { readonly pattern: string; readonly inValues: boolean }): JSX.Element {
   const [hitsMax, setHitsMax] = createSignal(HITS_PER_ROUND);
   const search = load(
     () => ({ pattern: patternOfShown(props.pattern), inValues: props.inValues }),
-    async (sought, signal, show: (found: SearchPage) => void) => {
+    (sought, signal, show: (found: SearchPage) => void) => {
       setHitsMax(HITS_PER_ROUND);
-      let found = await call('search', { ...sought, start: '', revision: 0 }, signal);
-      while (found.next !== '' && !signal.aborted) {
-        show(found);
-        while (found.hits.length >= hitsMax() && !signal.aborted) await sleep(PAUSE_POLL_MS);
-        const { hits, scanned, next } = await call(
-          'search',
-          { ...sought, start: found.next, revision: found.revision },
-          signal,
-        );
-        found = { ...found, next, hits: [...found.hits, ...hits], scanned: found.scanned + scanned };
-      }
-      return found;
+      return find(sought, hitsMax, signal, show);
     },
   );
-  const hits = () => search.value()?.hits ?? [];
+  const { hits, isOld, onView } = existingHits(search.value);
+  const foundCount = () => search.value()?.hits.length ?? 0;
   const isDone = () => search.value()?.next === '';
-  const isPaused = () => hits().length >= hitsMax();
+  const isPaused = () => foundCount() >= hitsMax();
   noteSearch(() => !isDone() && !isPaused() && search.failure() === undefined);
   const part = () => Math.min(0.99, (search.value()?.scanned ?? 0) / (search.value()?.total || 1));
   const status = (): string => {
@@ -60,7 +92,7 @@ export function SearchView(props: { readonly pattern: string; readonly inValues:
           <button
             type="button"
             class="plain small"
-            onClick={() => setHitsMax(isPaused() ? hits().length + HITS_PER_ROUND : 0)}
+            onClick={() => setHitsMax(isPaused() ? foundCount() + HITS_PER_ROUND : 0)}
           >
             {t(isPaused() ? 'search.continue' : 'search.stop')}
           </button>
@@ -80,6 +112,7 @@ export function SearchView(props: { readonly pattern: string; readonly inValues:
           selected={selected()}
           selection={parameter('key') ?? ''}
           idOf={({ key }) => key}
+          onView={onView}
           onMove={({ key }) => select(key, false, true)}
         >
           {(hit, attributes) => (
@@ -87,7 +120,27 @@ export function SearchView(props: { readonly pattern: string; readonly inValues:
           )}
         </RowList>
       </Show>
+      <Outdated revision={isOld() ? search.value()!.revision : undefined} onAgain={search.reload} />
     </div>
+  );
+}
+
+/** It is below the hits, so that it does not move them when it appears. */
+function Outdated(props: {
+  readonly revision: number | undefined;
+  readonly onAgain: () => void;
+}): JSX.Element {
+  return (
+    <Show when={props.revision}>
+      {(revision) => (
+        <p class="more quiet small">
+          {t('search.old', { revision: count(revision()) })}
+          <button type="button" class="small" onClick={() => props.onAgain()}>
+            {t('search.again')}
+          </button>
+        </p>
+      )}
+    </Show>
   );
 }
 

@@ -40,10 +40,11 @@ export function TreeView(props: { readonly tree: Tree }): JSX.Element {
     steppedOn = key;
     select(key, isPrefix, replace);
   };
-  const show = () =>
-    chosen() !== steppedOn || tree.total() === undefined
-      ? tree.reveal(chosen() ?? '', parameter('key') === undefined)
-      : undefined;
+  const show = (): void => {
+    if (chosen() === steppedOn && tree.total() !== undefined) return;
+    steppedOn = undefined;
+    void tree.reveal(chosen() ?? '', parameter('key') === undefined);
+  };
   const occasion = createMemo(situation);
   createEffect(
     () => [chosen(), occasion()],
@@ -73,7 +74,9 @@ export function TreeView(props: { readonly tree: Tree }): JSX.Element {
   };
   const onView = (rows: readonly Row[]): void => {
     inView = rows;
-    for (const row of rows) if (row.kind === 'more') void tree.more(row.parent);
+    // More rows above the chosen one would push it out of view, so there they wait for a click.
+    for (const row of rows.slice(rows.findIndex(isChosen) + 1))
+      if (row.kind === 'more') void tree.more(row.parent);
   };
   return (
     <div class="list" onPointerMove={() => (movedAt = performance.now())}>

@@ -45,11 +45,7 @@ export function ValueEditor(props: EditorProps): JSX.Element {
       props.onRebase(theirs);
       review(theirs, merged);
     };
-    // The user may close the dialog of a slow write and type on.
-    const onSaved = (): void => {
-      if ((draftOf(key)?.text ?? edited) === edited) end();
-    };
-    openSheet(() => <SaveKey name={key} base={from} text={edited} onSaved={onSaved} onMerged={onMerged} />);
+    openSheet(() => <SaveKey name={key} base={from} text={edited} onSaved={end} onMerged={onMerged} />);
   };
   return (
     <>

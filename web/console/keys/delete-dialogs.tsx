@@ -1,7 +1,9 @@
 /** The dialogs that delete a key or a prefix. They promise an undo only where the page can make it. */
+
 import type { JSX } from '@solidjs/web';
 import { createSignal, Show } from 'solid-js';
 import type { Entry } from '../../../src/admin/console/protocol.js';
+import { createLimit, More } from '../parts/more.js';
 import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
 import { Command, commandLine, Problem, Prose } from '../parts/small.js';
 import { call } from '../shell/api.js';
@@ -17,13 +19,13 @@ export function DeleteKey(props: { readonly name: string; readonly entry: Entry 
   const [isBusy, setBusy] = createSignal(false);
   const [entry, setEntry] = createSignal(props.entry);
   const run = async (): Promise<string | undefined> => {
-    const { succeeded } = await call('delete', {
+    const { succeeded, deleted } = await call('delete', {
       key: props.name,
       isPrefix: false,
       revision: entry().modRevision,
       force: isBusy(),
     });
-    if (succeeded) return `${t('delete.done')} ${t('delete.undoable')}`;
+    if (succeeded) return deleted === 0 ? t('delete.gone') : `${t('delete.done')} ${t('delete.undoable')}`;
     setEntry((await call('get', { key: props.name, reveal: false })).entry ?? entry());
     return void setBusy(true);
   };
@@ -46,6 +48,19 @@ export function DeleteKey(props: { readonly name: string; readonly entry: Entry 
   );
 }
 
+/** The revision is that of the first page, so a key that is written while the others are read stops the deletion. */
+async function firstKeys(prefix: string, limit: number, signal: AbortSignal) {
+  const read = (start: string, rows: number) =>
+    call('children', { prefix, separator: '', start, limit: rows }, signal);
+  const first = await read('', limit);
+  const keys = first.children.map(({ key }) => key);
+  for (let page = first; page.next !== '' && keys.length < limit;) {
+    page = await read(page.next, limit - keys.length);
+    keys.push(...page.children.map(({ key }) => key));
+  }
+  return { ...first, keys };
+}
+
 /** `isBusy` is the second confirmation, after a key was written between the first preview and its deletion. */
 export function DeletePrefix({
   prefix,
@@ -54,9 +69,10 @@ export function DeletePrefix({
   readonly prefix: string;
   readonly isBusy?: boolean;
 }): JSX.Element {
+  const [limit, raise] = createLimit(PREVIEW_KEYS);
   const doomed = load(
-    () => ({ prefix, separator: '', start: '', limit: PREVIEW_KEYS }),
-    (request, signal) => call('children', request, signal),
+    () => prefix,
+    (_, signal) => firstKeys(prefix, limit(), signal),
   );
   const undo = load(
     () => ({ prefix }),
@@ -66,8 +82,8 @@ export function DeletePrefix({
     const request = { key: prefix, isPrefix: true, revision: doomed.value()!.revision, force: isBusy };
     const { succeeded, deleted, revision } = await call('delete', request);
     if (!succeeded) return void openSheet(() => <DeletePrefix prefix={prefix} isBusy />);
+    if (deleted === 0) return t('delete.all-gone');
     const done = `${t('delete.done')} ${t('delete.count', { keys: keyCount(deleted), revision: count(revision) })}`;
-    if (deleted === 0) return done;
     if (undo.value()?.fits) return `${done} ${t('delete.undoable')}`;
     openSheet(() => <WayBack prefix={prefix} revision={revision} done={done} />);
     return undefined;
@@ -104,7 +120,9 @@ export function DeletePrefix({
       </Show>
       <Problem failure={doomed.failure()} />
       <Show when={doomed.value()}>
-        {(page) => <Doomed keys={page().children.map(({ key }) => key)} total={page().total} />}
+        {(page) => (
+          <Doomed keys={page().keys} total={page().total} onMore={() => [raise(), doomed.reload()]} />
+        )}
       </Show>
       <p class={undo.value()?.fits === false ? 'notice' : 'quiet small'}>
         <Prose text={wayBack()} />
@@ -113,7 +131,11 @@ export function DeletePrefix({
   );
 }
 
-function Doomed(props: { readonly keys: readonly string[]; readonly total: number }): JSX.Element {
+function Doomed(props: {
+  readonly keys: readonly string[];
+  readonly total: number;
+  readonly onMore: () => void;
+}): JSX.Element {
   return (
     <div class="difference">
       {props.keys.map((key) => (
@@ -122,9 +144,7 @@ function Doomed(props: { readonly keys: readonly string[]; readonly total: numbe
           {safe(key)}
         </p>
       ))}
-      <Show when={props.total > props.keys.length}>
-        <p class="line gap">{t('tree.more', { n: count(props.total - props.keys.length) })}</p>
-      </Show>
+      <More shown={props.keys.length} total={props.total} onMore={props.onMore} />
     </div>
   );
 }

@@ -1,4 +1,5 @@
 /** The dialogs that create and change keys. Each write is guarded by the revision that the user has seen. */
+
 import type { JSX } from '@solidjs/web';
 import { createSignal, Show, untrack } from 'solid-js';
 import type { Entry } from '../../../src/admin/console/protocol.js';
@@ -6,6 +7,7 @@ import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
 import { commandLine } from '../parts/small.js';
 import { asCallError, CallError, call, sleep } from '../shell/api.js';
 import { load } from '../shell/load.js';
+import { lackingRight } from '../shell/rights.js';
 import { count, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { Code } from '../values/Code.js';
@@ -104,6 +106,7 @@ export function SaveKey(props: {
       command={command()}
       isReady={!isLeaseGone() || detach()}
       button={t(theirs() && !isLeaseGone() ? 'edit.overwrite' : 'edit.save')}
+      obstacle={lackingRight([props.name])}
       isDangerous={theirs() !== undefined}
       needs={t('right.read-write', { key: safe(props.name) })}
       run={run}
@@ -170,6 +173,7 @@ export function NewKey(props: { readonly prefix: string }): JSX.Element {
       title={t('new.title')}
       command={isTaken() === false && ttl() === '' ? putCommand(key(), value()) : undefined}
       button={t('new.create')}
+      obstacle={lackingRight([key()])}
       isReady={key() !== '' && isTtlValid() && isFileChosen() === (uploaded() !== undefined)}
       needs={t('right.read-write', { key: safe(key()) })}
       run={run}

@@ -39,6 +39,7 @@ export class BatchWriter {
   readonly #report = createSignal('');
   readonly #onEarlyEnd: () => void;
   #isStopped = false;
+  /** The session has ended, which removes the dialog. */
   #isClosed = false;
 
   /** `onEarlyEnd` renews the preview, which then shows what is left to do. */
@@ -73,7 +74,7 @@ export class BatchWriter {
     this.clear();
     const send = async (part: readonly T[]): Promise<string | undefined> => {
       this.#progress[1]({ step: 'writing', done, total });
-      const obstacle = this.#isStopped || this.#isClosed ? t('work.stopped') : await write(part);
+      const obstacle = this.#isStopped ? t('work.stopped') : await write(part);
       if (obstacle === undefined) done += part.length;
       return obstacle;
     };
@@ -90,7 +91,7 @@ export class BatchWriter {
       }
     }
     this.#progress[1](undefined);
-    return !this.#isClosed || this.endEarly(soFar());
+    return true;
   }
 
   endEarly(report: string): false {

@@ -135,6 +135,8 @@ export class Tree {
   ): void {
     const level = this.#levels.get(prefix);
     if (level === undefined || isBefore(start, level.start)) return;
+    // The level was opened at an earlier key meanwhile, so this page would follow a gap.
+    if (level.next !== '' && isBefore(level.next, start)) return;
     const from = firstFrom(level.nodes, start);
     const to = page.next === '' ? level.nodes.length : firstFrom(level.nodes, page.next);
     const known = new Map(level.nodes.slice(from, to).map((node) => [node.key, node]));

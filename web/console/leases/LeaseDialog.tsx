@@ -1,15 +1,21 @@
 /** A lease with its time and its keys, which is also the preview of its revocation. */
+
 import type { JSX } from '@solidjs/web';
 import { createSignal, For, Show } from 'solid-js';
-import type { LeaseDetails } from '../../../src/admin/console/protocol.js';
+import { type LeaseDetails, lockNameOf } from '../../../src/admin/console/protocol.js';
 import { Consent } from '../keys/long-work.js';
-import { Confirm, openSheet } from '../parts/sheet.js';
+import { createLimit, More } from '../parts/more.js';
+import { Confirm, leaveSheet, openSheet } from '../parts/sheet.js';
 import { commandLine, Problem } from '../parts/small.js';
 import { CallError, call } from '../shell/api.js';
-import { load } from '../shell/load.js';
+import { loadEvery } from '../shell/load.js';
+import { lackingRight } from '../shell/rights.js';
 import { href } from '../shell/route.js';
-import { count, duration, keyCount, safe } from '../texts/format.js';
+import { duration, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
+
+const REFRESH_MS = 1000;
+const KEYS_SHOWN = 200;
 
 export function LeaseButton(props: {
   readonly id: string;
@@ -25,11 +31,6 @@ export function LeaseButton(props: {
       {props.children}
     </button>
   );
-}
-
-/** The name of the lock or election, if the key has the form that etcd's recipe gives to a contender. */
-export function lockNameOf(key: string, leaseId: string): string | undefined {
-  return key.endsWith(`/${leaseId}`) ? key.slice(0, -leaseId.length - 1) : undefined;
 }
 
 export function lockHref(name: string): string {
@@ -52,9 +53,17 @@ function LeaseDialog(props: {
   readonly id: string;
   readonly onRevoked: (() => void) | undefined;
 }): JSX.Element {
-  const found = load(
+  const [limit, raise] = createLimit(KEYS_SHOWN);
+  /** The keys that the user first saw. A refresh must not widen what they agree to delete. */
+  let seen: string | undefined;
+  const found = loadEvery(
+    REFRESH_MS,
     () => props.id,
-    (id, signal) => call('lease', { id }, signal),
+    async (id, signal) => {
+      const response = await call('lease', { id, limit: limit() }, signal);
+      seen ??= response.lease?.digest;
+      return response;
+    },
   );
   const lease = () => found.value()?.lease;
   const [isBusy, setBusy] = createSignal(false);
@@ -62,7 +71,7 @@ function LeaseDialog(props: {
   const run = async (): Promise<string> => {
     const { succeeded, deleted } = await call('revokeLease', {
       id: props.id,
-      digest: lease()!.digest,
+      digest: seen ?? lease()!.digest,
       force: force(),
     });
     if (succeeded) {
@@ -70,6 +79,7 @@ function LeaseDialog(props: {
       return t('lease.done', { keys: keyCount(deleted) });
     }
     setBusy(true);
+    seen = undefined;
     found.reload();
     throw new CallError('other', t('lease.changed'));
   };
@@ -80,6 +90,7 @@ function LeaseDialog(props: {
       button={t('lease.run')}
       isDangerous
       isReady={lease() !== undefined}
+      obstacle={lackingRight(lease()?.keys ?? [])}
       needs={t('right.lease')}
       run={run}
     >
@@ -90,7 +101,7 @@ function LeaseDialog(props: {
           <p class="quiet">{found.failure() ? '' : t(found.value() ? 'lease.ended' : 'page.loading')}</p>
         }
       >
-        {(shown) => <Details lease={shown()} />}
+        {(shown) => <Details lease={shown()} onMore={() => [raise(), found.reload()]} />}
       </Show>
       <Show when={isBusy() && lease()}>
         <Consent text={t('lease.anyway')} isGiven={force()} onChange={setForce} />
@@ -99,7 +110,7 @@ function LeaseDialog(props: {
   );
 }
 
-function Details(props: { readonly lease: LeaseDetails }): JSX.Element {
+function Details(props: { readonly lease: LeaseDetails; readonly onMore: () => void }): JSX.Element {
   return (
     <>
       <p>
@@ -113,13 +124,18 @@ function Details(props: { readonly lease: LeaseDetails }): JSX.Element {
           keys: keyCount(props.lease.total),
         })}
       </p>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
-      <ul class="change-list lease-keys mono" tabindex="0" aria-label={t('screen.keys')}>
-        <For each={props.lease.keys}>{(key) => <li>{safe(key)}</li>}</For>
-        <Show when={props.lease.total > props.lease.keys.length}>
-          <li class="quiet">{t('page.more', { n: count(props.lease.total - props.lease.keys.length) })}</li>
-        </Show>
+      <ul class="change-list lease-keys mono" aria-label={t('screen.keys')}>
+        <For each={props.lease.keys}>
+          {(key) => (
+            <li>
+              <a href={href('keys', { key })} onClick={leaveSheet}>
+                {safe(key)}
+              </a>
+            </li>
+          )}
+        </For>
       </ul>
+      <More shown={props.lease.keys.length} total={props.lease.total} onMore={props.onMore} />
       <p class="notice">{t('lease.warning')}</p>
     </>
   );

@@ -1,28 +1,39 @@
 /** Who holds a lock or leads an election, and who waits. */
+
 import type { JSX } from '@solidjs/web';
-import { For, Show } from 'solid-js';
+import { createMemo, For, Show } from 'solid-js';
 import type { Contender } from '../../../src/admin/console/protocol.js';
+import { createLimit, More } from '../parts/more.js';
 import { Problem, Table } from '../parts/small.js';
 import { call } from '../shell/api.js';
 import { cluster, now } from '../shell/live.js';
-import { load, onChanges } from '../shell/load.js';
+import { load, loadEvery, onChanges } from '../shell/load.js';
+import { mayChange } from '../shell/rights.js';
 import { go, href, parameter } from '../shell/route.js';
 import { count, duration, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
-import { LeaseButton, lockHref, lockNameOf } from './LeaseDialog.js';
+import { LeaseButton, lockHref } from './LeaseDialog.js';
 
 /** A lease is renewed without a new revision. */
 const REFRESH_MS = 3000;
+const NAMES_MS = 10_000;
+/** Each lease that is searched, and each contender that is shown, costs a request. */
+const LEASES_SEARCHED = 200;
+const CONTENDERS_SHOWN = 20;
 
 export function Locks(): JSX.Element {
-  const names = load(
+  const [limit, raise] = createLimit(LEASES_SEARCHED);
+  const names = loadEvery(
+    NAMES_MS,
     () => cluster().session.isRoot,
     async (isRoot, signal) => {
-      const leases = isRoot ? (await call('leases', {}, signal)).leases : [];
-      return [...new Set(leases.flatMap(({ id, key }) => lockNameOf(key, id) ?? []))].sort();
+      const searched = limit();
+      return isRoot ? { ...(await call('locks', { limit: searched }, signal)), searched } : undefined;
     },
   );
-  const chosen = () => parameter('lock') || names.value()?.[0];
+  // The first lock stays on the screen after it is released.
+  const first = createMemo((before?: string) => before ?? names.value()?.names[0]);
+  const chosen = createMemo(() => parameter('lock') || first());
   return (
     <>
       <section class="card stack">
@@ -38,7 +49,7 @@ export function Locks(): JSX.Element {
         </label>
         <Problem failure={names.failure()} />
         <p class="button-row">
-          <For each={names.value()}>
+          <For each={names.value()?.names}>
             {(name) => (
               <a class="mono" href={lockHref(name)}>
                 {safe(name)}
@@ -46,6 +57,16 @@ export function Locks(): JSX.Element {
             )}
           </For>
         </p>
+        <Show when={names.value()}>
+          {(found) => (
+            <More
+              shown={found().searched}
+              total={found().total}
+              text={t('lock.searched', { shown: count(found().searched), total: count(found().total) })}
+              onMore={() => [raise(), names.reload()]}
+            />
+          )}
+        </Show>
         <p class="quiet small">{t('lock.help')}</p>
       </section>
       <Show when={chosen()} keyed>
@@ -56,9 +77,10 @@ export function Locks(): JSX.Element {
 }
 
 function Queue(props: { readonly name: string }): JSX.Element {
+  const [limit, raise] = createLimit(CONTENDERS_SHOWN);
   const lock = load(
     () => props.name,
-    (name, signal) => call('lock', { name }, signal),
+    (name, signal) => call('lock', { name, limit: limit() }, signal),
   );
   onChanges(lock.reload, () => Math.floor(now() / REFRESH_MS));
   const queue = () => lock.value()?.queue ?? [];
@@ -79,11 +101,7 @@ function Queue(props: { readonly name: string }): JSX.Element {
             {(contender, at) => <Line contender={contender()} place={at} onRevoked={lock.reload} />}
           </For>
         </Table>
-        <Show when={lock.value()!.total > queue().length}>
-          <p class="history-end quiet small">
-            {t('page.more', { n: count(lock.value()!.total - queue().length) })}
-          </p>
-        </Show>
+        <More shown={queue().length} total={lock.value()!.total} onMore={() => [raise(), lock.reload()]} />
       </Show>
     </section>
   );
@@ -114,7 +132,11 @@ function Line(props: {
             <span class="button-row">
               {(lease().ttl ?? -1) < 0 ? '' : t('lock.left', { left: duration(1000 * lease().ttl!) })}
               <LeaseButton id={lease().id} onRevoked={props.onRevoked}>
-                {t(props.place === 0 ? 'lock.release' : 'lease.open')}
+                {t(
+                  props.place === 0 && mayChange({ key: props.contender.key, isPrefix: false })
+                    ? 'lock.release'
+                    : 'lease.open',
+                )}
               </LeaseButton>
             </span>
           )}

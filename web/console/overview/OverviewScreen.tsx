@@ -1,7 +1,9 @@
 /** Says in one sentence whether to act, and then what to do. */
+
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
 import type { BackupState, MemberRow } from '../../../src/admin/console/protocol.js';
+import { createLimit, More } from '../parts/more.js';
 import { Meter, Prose, Table } from '../parts/small.js';
 import { cluster, goneSince, hasLeader } from '../shell/live.js';
 import { OtherConsoles } from '../shell/OtherConsoles.js';
@@ -115,14 +117,12 @@ function MemberLine(props: { readonly member: MemberRow }): JSX.Element {
 }
 
 function Events(): JSX.Element {
+  const [limit, raise] = createLimit(EVENTS_SHOWN);
   return (
     <section class="card stack" data-testid="events">
       <h2>{t('events.title')}</h2>
       <ol>
-        <For
-          each={cluster().events.slice(0, EVENTS_SHOWN)}
-          fallback={<li class="quiet">{t('events.none')}</li>}
-        >
+        <For each={cluster().events.slice(0, limit())} fallback={<li class="quiet">{t('events.none')}</li>}>
           {(event) => (
             <li class="event">
               <time class="quiet">{clock(event.atMs)}</time>
@@ -134,9 +134,7 @@ function Events(): JSX.Element {
           )}
         </For>
       </ol>
-      <Show when={cluster().events.length > EVENTS_SHOWN}>
-        <p class="quiet small">{t('events.more', { n: cluster().events.length - EVENTS_SHOWN })}</p>
-      </Show>
+      <More shown={limit()} total={cluster().events.length} onMore={raise} />
     </section>
   );
 }

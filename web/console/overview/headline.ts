@@ -20,14 +20,17 @@ export function headline(): string {
 }
 
 export function subline(): string {
-  const { state, aliveVoters, storingVoters, voters, quorum, members, servedBy } = cluster();
+  const { state, aliveVoters, storingVoters, voters, quorum, members, servedBy, staleFrom, session } =
+    cluster();
   const leader = members.find((member) => member.state === 'leader');
   if (state === 'refused') return t('refused.subline');
   if (state === 'cut-off') return t('cut-off.subline', { alive: aliveVoters, voters });
   if (state === 'unreachable') return t('state.unreachable-subline');
   if (leader === undefined) {
     const view = servedBy === undefined ? '' : t('state.view-of', { name: safe(servedBy) });
-    return `${t('state.no-service')} ${view}`;
+    const reads =
+      staleFrom && !session.isOverviewOnly ? t('state.stale-reads', { name: safe(staleFrom.name) }) : '';
+    return `${t('state.no-service')} ${reads} ${view}`;
   }
   if (voters === 1) return t('state.single', { name: safe(leader.name) });
   // With a broken link it matters which members fail, and only the effect of one failure is known.

@@ -1,6 +1,6 @@
 /** The one dialog that may be open, and the frame of every dialog that changes something. */
 import type { JSX } from '@solidjs/web';
-import { createEffect, createMemo, createSignal, flush, onCleanup, Show } from 'solid-js';
+import { createEffect, createMemo, createSignal, flush, onCleanup, onSettled, Show } from 'solid-js';
 import { Dialog } from '../../kit/Dialog.js';
 import { asCallError, type CallError } from '../shell/api.js';
 import { cluster, mayWrite } from '../shell/live.js';
@@ -11,14 +11,17 @@ import { t } from '../texts/index.js';
 import { ClusterLine } from './ClusterLabel.js';
 import { Command, Guarded, Problem, problemText } from './small.js';
 
-const TOAST_MS = 5000;
-
 const [sheet, setSheet] = createSignal<() => JSX.Element>();
-const [toast, setToast] = createSignal('');
+const [result, setResult] = createSignal('');
 let opener: Element | null = null;
+/** True while the dialog's work is running. Only its own Stop button ends that. */
+let isLocked = false;
+
+addEventListener('beforeunload', (event) => isLocked && event.preventDefault());
 
 export function openSheet(content: () => JSX.Element): void {
   if (sheet() === undefined) opener = document.activeElement;
+  setResult('');
   setSheet(() => content);
 }
 
@@ -28,33 +31,64 @@ export function closeSheet(): void {
   if (opener instanceof HTMLElement) opener.focus();
 }
 
+/** Closes the dialog because the user has gone elsewhere, unless its work is running. */
+export function leaveSheet(): void {
+  if (!isLocked) setSheet(undefined);
+}
+
+/** Shows the result of a change until the user dismisses it or opens another dialog. */
 export function announce(text: string): void {
-  setToast(text);
-  setTimeout(() => toast() === text && setToast(''), TOAST_MS);
+  setResult(text);
+}
+
+/** It is also shown beside the login form, because a session can end in the middle of a change. */
+export function Result(): JSX.Element {
+  return (
+    <div class="toast">
+      <output>{result()}</output>
+      <Show when={result()}>
+        <button type="button" class="plain" aria-label={t('page.dismiss')} onClick={() => setResult('')}>
+          ✕
+        </button>
+      </Show>
+    </div>
+  );
 }
 
 export function Sheets(): JSX.Element {
   const screen = createMemo(() => route().screen);
-  createEffect(screen, () => void setSheet(undefined));
+  createEffect(screen, leaveSheet);
+  // The next user of this tab sees neither.
+  onSettled(() => () => void [setSheet(undefined), setResult('')]);
   return (
-    <>
-      <IsPreview value={true}>
-        <Show when={sheet()} keyed>
-          {(Content) => (
-            <Guarded>
-              <Content />
-            </Guarded>
-          )}
-        </Show>
-      </IsPreview>
-      <output class="toast">{toast()}</output>
-    </>
+    <IsPreview value={true}>
+      <Show when={sheet()} keyed>
+        {(Content) => (
+          <Guarded>
+            <Content />
+          </Guarded>
+        )}
+      </Show>
+    </IsPreview>
   );
 }
 
-export function Sheet(props: { readonly title: string; readonly children: JSX.Element }): JSX.Element {
+export function Sheet(props: {
+  readonly title: string;
+  readonly isRunning?: boolean;
+  readonly children: JSX.Element;
+}): JSX.Element {
+  createEffect(
+    () => props.isRunning === true,
+    (isRunning) => {
+      isLocked = isRunning;
+      return () => {
+        isLocked = false;
+      };
+    },
+  );
   return (
-    <Dialog title={props.title} testId="sheet" onClose={closeSheet}>
+    <Dialog title={props.title} testId="sheet" isLocked={props.isRunning} onClose={closeSheet}>
       <div class="stack">
         <ClusterLine />
         {props.children}
@@ -84,11 +118,13 @@ export interface ConfirmProps {
 export function Confirm(props: ConfirmProps): JSX.Element {
   const [typed, setTyped] = createSignal('');
   const [isRunning, setRunning] = createSignal(false);
+  // Once something may have been written, closing the dialog cancels nothing.
+  const [hasRun, setRun] = createSignal(false);
   const [failure, setFailure] = createSignal<CallError>();
-  const obstacle = () => (cluster().session.mayWrite ? props.obstacle : t('failure.read-only'));
+  const obstacle = createMemo(() => (cluster().session.mayWrite ? props.obstacle : t('failure.read-only')));
   const isTyped = () => props.toType === undefined || [props.toType, safe(props.toType)].includes(typed());
   const isAllowed = () => mayWrite() && props.isReady !== false && !isRunning() && isTyped();
-  // Closing the dialog does not take back a request that is on its way.
+  // The end of the session removes the dialog, and does not take back a request that is on its way.
   let isClosed = false;
   onCleanup(() => (isClosed = true));
   const submit = async (event: Event): Promise<void> => {
@@ -96,6 +132,7 @@ export function Confirm(props: ConfirmProps): JSX.Element {
     if (!isAllowed() || obstacle() !== undefined) return;
     const { needs } = props;
     setRunning(true);
+    setRun(true);
     setFailure(undefined);
     try {
       const done = await props.run();
@@ -106,13 +143,13 @@ export function Confirm(props: ConfirmProps): JSX.Element {
       const problem = asCallError(error);
       // A response that was lost says nothing about the change.
       setFailure(problem.code === 'gone' ? Object.assign(problem, { code: 'unknown-outcome' }) : problem);
-      if (isClosed) announce(problemText(problem, needs));
+      if (isClosed && problem.code !== 'session') announce(problemText(problem, needs));
     } finally {
       setRunning(false);
     }
   };
   return (
-    <Sheet title={props.title}>
+    <Sheet title={props.title} isRunning={isRunning()}>
       <form class="stack" onSubmit={(event) => void submit(event)}>
         {props.children}
         <Show when={props.command}>{(line) => <Command line={line()} />}</Show>
@@ -130,8 +167,8 @@ export function Confirm(props: ConfirmProps): JSX.Element {
         <footer class="buttons">
           <Problem failure={failure()} needs={props.needs} />
           <span class="quiet small">{obstacle()}</span>
-          <button type="button" onClick={closeSheet}>
-            {t(obstacle() === undefined ? 'page.cancel' : 'page.close')}
+          <button type="button" disabled={isRunning()} onClick={closeSheet}>
+            {t(obstacle() === undefined && !hasRun() ? 'page.cancel' : 'page.close')}
           </button>
           <Show when={obstacle() === undefined}>
             <button

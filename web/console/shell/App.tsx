@@ -1,4 +1,5 @@
 /** The page: the login form, or the bar with one screen below it. */
+
 import { dynamic, type JSX } from '@solidjs/web';
 import { createEffect, createSignal, For, flush, Match, onCleanup, Show, Switch } from 'solid-js';
 import { language } from '../../kit/language.js';
@@ -6,7 +7,7 @@ import { Mark, Settings } from '../../kit/Settings.js';
 import { headline, toneOf } from '../overview/headline.js';
 import { OverviewScreen } from '../overview/OverviewScreen.js';
 import { ClusterLabel, clusterTitle } from '../parts/ClusterLabel.js';
-import { Sheets } from '../parts/sheet.js';
+import { Result, Sheets } from '../parts/sheet.js';
 import { Guarded, Problem } from '../parts/small.js';
 import { count, duration, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
@@ -14,6 +15,7 @@ import { token } from './api.js';
 import { Login } from './Login.js';
 import { cluster, followCluster, goneSince, hasPicture, mayWrite, now, proxyFailure } from './live.js';
 import { OtherConsoles } from './OtherConsoles.js';
+import { ALL_KEYS, areRightsLoaded, followRights, mayChangeSome } from './rights.js';
 import { go, href, route, SCREENS } from './route.js';
 import { hasBegun, logOut } from './session.js';
 
@@ -50,12 +52,14 @@ export function App(): JSX.Element {
           <Console />
         </Guarded>
       </Show>
+      <Result />
     </Show>
   );
 }
 
 function Console(): JSX.Element {
   followCluster();
+  followRights();
   createEffect(hasPicture, (isShown) => {
     if (isShown) setTimeout(loadLater, LATER_PARTS_MS);
   });
@@ -150,7 +154,7 @@ function Bar(): JSX.Element {
               </>
             )}
           </Show>
-          {t(mayWrite() ? 'page.writable' : 'page.read-only')}
+          {areRightsLoaded() && t(mayWrite() && mayChangeSome(ALL_KEYS) ? 'page.writable' : 'page.read-only')}
         </span>
         <Show when={cluster().session.user !== undefined && cluster().servedBy !== undefined}>
           <button type="button" class="plain" onClick={() => void logOut()}>

@@ -7,7 +7,7 @@ import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { hasDrafts } from '../values/drafts.js';
 import { asCallError, type CallError, call, isFromProxy, setToken } from './api.js';
-import { hasExpired } from './session.js';
+import { ending } from './session.js';
 
 const ASK_AGAIN_MS = 2000;
 
@@ -34,13 +34,11 @@ export function Login(): JSX.Element {
         </header>
         <Switch>
           <Match when={kind() === 'password'}>
-            <Show when={hasExpired()}>
-              <p class="notice">{t('login.again')}</p>
-            </Show>
+            <Show when={ending()}>{(how) => <p class="notice">{t(`ending.${how()}`)}</p>}</Show>
             <PasswordForm />
           </Match>
           <Match when={kind() === 'code'}>
-            <h2>{t(hasExpired() ? 'login.expired' : 'login.link')}</h2>
+            <h2>{t(ending() ? 'login.expired' : 'login.link')}</h2>
             <p class="quiet">{t('login.link-help')}</p>
           </Match>
           <Match when={kind() === 'impossible'}>

@@ -36,9 +36,22 @@ const mayHaveLeader = (): boolean => hasLeader() || cluster().rejection?.kind ==
 export const mayWrite = (): boolean =>
   cluster().session.mayWrite && mayHaveLeader() && goneSince() === undefined;
 
+const [rightsVersion, setRightsVersion] = createSignal(0);
+export const noteNewRights = (): void => void setRightsVersion((n) => n + 1);
+
 /** Changes whenever a read that has failed, or has been stale, is worth repeating. */
-export const situation = (): string =>
-  `${cluster().state} ${cluster().staleFrom?.name} ${goneSince() === undefined} ${cluster().session.isOverviewOnly}`;
+export function situation(): string {
+  if (!hasPicture()) return '';
+  const { state, staleFrom, session } = cluster();
+  return [
+    state,
+    staleFrom?.name,
+    goneSince() === undefined,
+    session.isOverviewOnly,
+    session.isRoot,
+    rightsVersion(),
+  ].join();
+}
 
 /** Tells the polling when a component's search is running. */
 export function noteSearch(isRunning: () => boolean): void {

@@ -66,6 +66,26 @@ export function load<Input, T>(
   return { value, failure, reload: () => setAttempt((n) => n + 1) };
 }
 
+/** Loads again and again while the tab is visible, for data that changes without a new revision. */
+export function loadEvery<Input, T>(
+  ms: number,
+  input: () => Input,
+  read: (input: Input, signal: AbortSignal) => Promise<T>,
+): Loaded<T> {
+  const repeat = async (restMs: number, signal: AbortSignal): Promise<void> => {
+    do await sleep(restMs);
+    while (document.hidden && !signal.aborted);
+    if (!signal.aborted) loaded.reload();
+  };
+  const loaded = load(input, (asked, signal) => {
+    const began = performance.now();
+    return read(asked, signal).finally(
+      () => void repeat(Math.max(ms, REFRESH_REST_FACTOR * (performance.now() - began)), signal),
+    );
+  });
+  return loaded;
+}
+
 /** Calls `refresh` whenever the cluster's revision has changed, but never twice at once and at most about once a second. */
 export function onChanges(
   refresh: (signal: AbortSignal) => unknown,

@@ -1,4 +1,7 @@
-/** Begins and keeps the session. Its token lives in this tab's storage, and a new tab asks the open ones for it. */
+/**
+ * Begins, keeps and ends the session. Its token lives in this tab's storage, and a new tab asks the open ones for it.
+ * A logout leaves a mark in the storage that all tabs share, so it also holds in a tab that was asleep or elsewhere.
+ */
 import { createEffect, createRoot, createSignal, flush } from 'solid-js';
 import { t } from '../texts/index.js';
 import { dropAllDrafts, hasDrafts } from '../values/drafts.js';
@@ -6,19 +9,30 @@ import { asCallError, call, setToken, sleep, token } from './api.js';
 
 /** Consoles below different paths of one proxy are different consoles. */
 const NAME = `quoin-console ${location.pathname}`;
+const MARK = `quoin-logout ${location.pathname}`;
+const ENDING = `quoin-ending ${location.pathname}`;
 const OTHER_TABS_MS = 150;
+const LOGOUT_TIMEOUT_MS = 3000;
+
+type Ending = 'expired' | 'logged-out' | 'unconfirmed';
 
 export const [hasBegun, setBegun] = createSignal(false);
-/** True if the page had a session or a code, and it is no longer valid. */
-export const [hasExpired, setExpired] = createSignal(false);
+/** How the page's last session or code has ended. `unconfirmed` is a logout to which the server did not respond. */
+export const [ending, setEnding] = createSignal<Ending>();
+
+const lastLogout = (): string => localStorage.getItem(MARK) ?? '';
 
 export async function beginSession(): Promise<void> {
   const tabs = new BroadcastChannel(NAME);
+  // Each token comes with the last logout before it.
   tabs.onmessage = ({ data }) => {
-    if (data === '') token() !== '' && tabs.postMessage(token());
-    else if (token() === '') setToken(String(data));
+    if (data === '') token() !== '' && tabs.postMessage([token(), sessionStorage.getItem(MARK) ?? '']);
+    else if (token() === '' && data[1] === lastLogout()) setToken(String(data[0]));
   };
+  setEnding((sessionStorage.getItem(ENDING) ?? undefined) as Ending | undefined);
+  sessionStorage.removeItem(ENDING);
   flush(() => setToken(sessionStorage.getItem(NAME) ?? ''));
+  await followLogout();
   await useCode();
   flush();
   addEventListener('hashchange', () => void useCode());
@@ -29,10 +43,25 @@ export async function beginSession(): Promise<void> {
   createRoot(() =>
     createEffect(token, (present, before) => {
       sessionStorage.setItem(NAME, present);
-      if (before && present === '') setExpired(true);
+      sessionStorage.setItem(MARK, lastLogout());
+      if (present !== '') setEnding(undefined);
+      else if (before) setEnding((known) => known ?? 'expired');
     }),
   );
+  for (const event of ['storage', 'pageshow', 'visibilitychange'])
+    addEventListener(event, () => void followLogout());
   setBegun(true);
+}
+
+/** Ends this tab's session if any tab has logged out since it began. The token is dropped whatever the server says. */
+async function followLogout(): Promise<void> {
+  if (token() === '' || (sessionStorage.getItem(MARK) ?? '') === lastLogout()) return;
+  const request = call('logout', {}, AbortSignal.timeout(LOGOUT_TIMEOUT_MS));
+  sessionStorage.removeItem(NAME);
+  flush(() => [setEnding('logged-out'), setToken('')]);
+  await request.catch(
+    (error) => asCallError(error).code === 'session' || flush(() => setEnding('unconfirmed')),
+  );
 }
 
 async function useCode(): Promise<void> {
@@ -45,15 +74,17 @@ async function useCode(): Promise<void> {
   } catch (error) {
     // A used link still opens the console in a tab that has a session.
     setToken(known);
-    setExpired(asCallError(error).code === 'session');
+    if (known === '' && asCallError(error).code === 'session') setEnding('expired');
   }
 }
 
 export async function logOut(): Promise<void> {
   if (hasDrafts() && !confirm(t('draft.log-out'))) return;
   dropAllDrafts();
-  await call('logout', {}).catch(() => {});
+  setBegun(false);
+  localStorage.setItem(MARK, String(Math.random()));
+  await followLogout();
+  sessionStorage.setItem(ENDING, ending()!);
   // A reload leaves nothing of this user's data in the page.
-  sessionStorage.removeItem(NAME);
   location.reload();
 }

@@ -28,6 +28,10 @@ export const ADMIN_TEXTS = {
   'right.lease': ['write permission for every key of the lease', '该租约所有键的写权限'],
   'lock.see': ['See the holder and the queue', '查看持有者和队列'],
   'lock.name': ['Name of a lock or an election', '锁或选举的名称'],
+  'lock.searched': [
+    'The names come from {shown} of {total} leases, so there may be more locks.',
+    '这些名称来自 {total} 个租约中的 {shown} 个，因此可能还有其他锁。',
+  ],
   'lock.help': [
     'If you have the root role, the list shows the names that were found among the leases. You can also type any other name.',
     '对 root 角色，这里会列出在租约中发现的名称。其他名称请直接输入。',
@@ -88,6 +92,10 @@ export const ADMIN_TEXTS = {
   'grant-role.button': ['Grant role…', '授予角色…'],
   'grant-role.title': ['Grant a role to {user}', '向 {user} 授予角色'],
   'grant-role.run': ['Grant', '授予'],
+  'grant-role.beyond': [
+    'To choose another role, show more roles on the screen first.',
+    '如需选择其他角色，请先在页面上显示更多角色。',
+  ],
   'grant-role.done': ['{user} has the role {role}.', '{user} 已拥有角色 {role}。'],
   'revoke-role.title': ['Revoke the role {role} from {user}', '收回 {user} 的角色 {role}'],
   'revoke-role.run': ['Revoke', '收回'],

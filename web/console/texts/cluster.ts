@@ -67,6 +67,10 @@ export const CLUSTER_TEXTS = {
     'Writes and linearizable reads fail until a leader is elected.',
     '在选出领导者之前，写入和线性一致读都会失败。',
   ],
+  'state.stale-reads': [
+    'You can still read the keys that {name} has, although they may be old.',
+    '你仍可以读取 {name} 上的键，但它们可能已过时。',
+  ],
   'state.view-of': [
     'This is how {name} sees it. If a firewall has cut it off, the others may still be serving.',
     '以上是 {name} 看到的情况。如果是防火墙隔离了它，其他成员可能仍在服务。',
@@ -98,7 +102,6 @@ export const CLUSTER_TEXTS = {
   'charts.none': ['none', '无'],
   'events.title': ['Events and automatic actions', '事件与自动操作'],
   'events.none': ['The console has seen no events yet.', '控制台尚未观察到任何事件。'],
-  'events.more': ['+{n} earlier', '另有 {n} 条更早的事件'],
   'event.down': ['{name} stopped responding.', '{name} 停止响应。'],
   'event.up': ['{name} responds.', '{name} 恢复响应。'],
   'event.leader': ['{name} became the leader.', '{name} 成为领导者。'],
@@ -182,7 +185,7 @@ export const CLUSTER_TEXTS = {
     '{name} 有 {size} 空闲，但只能通过命令整理。',
   ],
   'defragment.run': ['Defragment', '整理碎片'],
-  'defragment.done': ['The defragmentation has finished.', '碎片整理已完成。'],
+  'defragment.done': ['The defragmentation of {names} has finished.', '{names} 的碎片整理已完成。'],
   'disarm.button': ['Disarm…', '解除告警…'],
   'disarm.title': ['Disarm the alarm NOSPACE', '解除 NOSPACE 告警'],
   'disarm.help': [
@@ -203,13 +206,17 @@ export const CLUSTER_TEXTS = {
   'watches.of': ['Watchers on {name}: {n}.', '{name} 上有 {n} 个监听者。'],
   'watches.etcd': ['etcd does not report what is watched.', 'etcd 不提供监听的范围。'],
   'watches.counts': ['All members ({counts})', '各成员（{counts}）'],
+  'watches.beyond': [
+    'A member reports only the ranges that lag most or have the most watchers.',
+    '成员只报告落后最多或监听者最多的范围。',
+  ],
   'watches.count': ['Watchers', '监听者'],
   'watches.behind': ['Revisions behind', '落后的修订数'],
   'watches.address': ['Slowest client', '最慢的客户端'],
   'leases.total': ['Leases: {n}. Those with the most keys come first.', '共 {n} 个租约，键最多的排在前面。'],
   'leases.some': [
-    'Leases: {n}. At most the first 100 are read from etcd.',
-    '共 {n} 个租约，最多从 etcd 读取前 100 个。',
+    'Leases: {n}. etcd cannot say which have the most keys, so only those shown are sorted.',
+    '共 {n} 个租约。etcd 无法给出键最多的租约，因此只对已显示的排序。',
   ],
   'leases.ttl': ['Granted for', '授予的有效期'],
   'leases.example': ['One of its keys', '其中一个键'],

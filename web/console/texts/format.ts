@@ -4,6 +4,7 @@ import { t } from './index.js';
 
 const UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
 const WHOLE = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
+const TENTHS = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
 const CHARACTERS_MAX = 2000;
 
 /** Escapes what is invisible, is ambiguous or would reorder the line, and says how much of a very long text is left out. */
@@ -33,10 +34,10 @@ export function percent(fraction: number): string {
 export function duration(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   if (seconds < 100) return t('time.seconds', { n: seconds });
-  if (seconds < 6000) return t('time.minutes', { n: Math.round(seconds / 60) });
+  if (seconds < 6000) return t('time.minutes', { n: TENTHS.format(seconds / 60) });
   return seconds < 172_800
-    ? t('time.hours', { n: Math.round(seconds / 3600) })
-    : t('time.days', { n: Math.round(seconds / 86_400) });
+    ? t('time.hours', { n: TENTHS.format(seconds / 3600) })
+    : t('time.days', { n: TENTHS.format(seconds / 86_400) });
 }
 
 /** The local time of day, with the date if that is not today. */

@@ -11,9 +11,11 @@ export const PAGE_TEXTS = {
   'page.working': ['Working…', '执行中…'],
   'page.cancel': ['Cancel', '取消'],
   'page.close': ['Close', '关闭'],
+  'page.dismiss': ['Dismiss', '关闭提示'],
   'page.copy': ['Copy', '复制'],
   'page.copied': ['Copied', '已复制'],
-  'page.more': ['+{n} more', '另有 {n} 项'],
+  'more.shown': ['The list shows {shown} of {total}.', '列表显示了 {total} 项中的 {shown} 项。'],
+  'more.button': ['Show more', '显示更多'],
   'page.read-only': ['read-only', '只读'],
   'page.writable': ['writable', '可写'],
   'page.not-reported': ['not reported by etcd', 'etcd 不提供此数据'],
@@ -44,9 +46,17 @@ export const PAGE_TEXTS = {
     'This console listens on an address other than loopback, so you must log in as a user of the cluster. Enable authentication, or run "quoinctl console" on your machine.',
     '此控制台监听在回环地址之外，因此只允许集群用户登录。请启用认证，或在本机运行“quoinctl console”。',
   ],
-  'login.again': [
+  'ending.expired': [
     'The session has ended. That happens when it is idle, the member restarts, the password changes, or authentication is enabled.',
     '会话已结束。闲置过久、成员重启、密码更改或启用认证都会结束会话。',
+  ],
+  'ending.logged-out': [
+    'You have logged out in every tab of this browser.',
+    '你已在此浏览器的所有标签页中退出。',
+  ],
+  'ending.unconfirmed': [
+    'You have logged out in every tab of this browser, but the server did not confirm it. The unused session ends there within 30 minutes.',
+    '你已在此浏览器的所有标签页中退出，但服务器没有确认。不再使用的会话将在 30 分钟内在服务器上结束。',
   ],
   'login.name': ['User', '用户'],
   'login.password': ['Password', '密码'],
@@ -87,7 +97,10 @@ export const PAGE_TEXTS = {
   'right.read': ['read permission for {key}', '{key} 的读权限'],
   'right.read-any': ['read permission for these keys', '这些键的读权限'],
   'right.read-write': ['read and write permission for {key}', '{key} 的读写权限'],
-  'right.import': ['read and write permission for every key in the file', '文件中所有键的读写权限'],
+  'right.import': [
+    'read and write permission for every key that would be imported',
+    '所有待导入键的读写权限',
+  ],
   'confirm.type': ['To confirm, type {text}', '请输入 {text} 以确认'],
   'count.key': ['{n} key', '{n} 个键'],
   'count.keys': ['{n} keys', '{n} 个键'],

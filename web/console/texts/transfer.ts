@@ -112,9 +112,17 @@ export const TRANSFER_TEXTS = {
   'import.button': ['Import…', '导入…'],
   'import.title': ['Import keys', '导入键'],
   'import.help': [
-    'An export, or the output of "quoinctl get --write-out=json". The keys keep their names.',
-    '选择导出的文件，或“quoinctl get --write-out=json”的输出。键名保持不变。',
+    'Choose an export, or the output of "quoinctl get --write-out=json".',
+    '选择导出的文件，或“quoinctl get --write-out=json”的输出。',
   ],
+  'import.from': ['Prefix in the file', '文件中的前缀'],
+  'import.to': ['Write below', '写入到前缀'],
+  'import.renames': ['In each key, "{from}" becomes "{to}".', '每个键中的“{from}”将变为“{to}”。'],
+  'import.outside': [
+    'The key {key} in the file does not begin with that prefix.',
+    '文件中的键 {key} 不以该前缀开头。',
+  ],
+  'import.empty': ['The key {key} would get an empty name.', '键 {key} 的名称将变为空。'],
   'import.is-base64': ['The file really is in base64. Decode it.', '此文件确实是 base64，按 base64 读取。'],
   'import.summary': [
     '{create} new, {change} changed, {equal} equal.',
@@ -210,6 +218,14 @@ export const TRANSFER_TEXTS = {
   'delete.button': ['Delete', '删除'],
   'delete.anyway': ['Delete anyway', '仍然删除'],
   'delete.done': ['Deleted.', '已删除。'],
+  'delete.gone': [
+    'The key was already gone, so nothing was deleted.',
+    '此键已不存在，因此没有删除任何内容。',
+  ],
+  'delete.all-gone': [
+    'The keys were already gone, so nothing was deleted.',
+    '这些键已不存在，因此没有删除任何内容。',
+  ],
   'delete.count': ['{keys} at revision {revision}.', '共 {keys}，修订版本 {revision}。'],
   'delete.changed': [
     'A key was written after the preview. Nothing was deleted.',

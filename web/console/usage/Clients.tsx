@@ -1,7 +1,9 @@
 /** Which connections and users send the requests. */
+
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
 import type { ClientRow } from '../../../src/admin/console/protocol.js';
+import { createLimit, More } from '../parts/more.js';
 import { Problem, Table } from '../parts/small.js';
 import { call, sleep } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
@@ -43,6 +45,7 @@ async function followClients(
 
 export function Clients(): JSX.Element {
   const rates = load(() => cluster().usesRanges, followClients);
+  const [limit, raise] = createLimit(CLIENTS_SHOWN);
   const headings = () => [
     ...[t('clients.address'), t('clients.user'), t('clients.member')],
     ...[`${t('clients.rate')}>`, `${t('clients.total')}>`],
@@ -60,7 +63,7 @@ export function Clients(): JSX.Element {
       <Problem failure={rates.failure()} />
       <Show when={rates.value()?.rows.length}>
         <Table label={t('clients.address')} headings={headings()}>
-          <For each={rates.value()!.rows.slice(0, CLIENTS_SHOWN)}>
+          <For each={rates.value()!.rows.slice(0, limit())}>
             {({ address, user, member, perSecond, requests }) => (
               <tr>
                 <th scope="row" class="mono">
@@ -74,6 +77,7 @@ export function Clients(): JSX.Element {
             )}
           </For>
         </Table>
+        <More shown={limit()} total={rates.value()!.rows.length} onMore={raise} />
       </Show>
     </section>
   );

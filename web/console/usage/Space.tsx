@@ -1,7 +1,9 @@
 /** The database by prefix, and the steps that free space. */
+
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, For, Show, untrack } from 'solid-js';
 import type { ChildRow, UsageSoFar } from '../../../src/admin/console/protocol.js';
+import { createLimit, More } from '../parts/more.js';
 import { openSheet } from '../parts/sheet.js';
 import { Meter, Problem, Restricted, Table } from '../parts/small.js';
 import { call } from '../shell/api.js';
@@ -23,6 +25,7 @@ async function firstBranching(signal: AbortSignal): Promise<string> {
 
 /** A larger etcd is measured only on request, because it has to read every value for that. */
 const UNASKED_BYTES_MAX = 16 * 1024 * 1024;
+const PREFIXES_SHOWN = 50;
 
 export function Space(): JSX.Element {
   const usedBytes = () => Math.max(0, ...cluster().members.map((member) => member.usedBytes ?? 0));
@@ -46,13 +49,17 @@ export function Space(): JSX.Element {
 
 function Measured(): JSX.Element {
   const [isStopped, setStopped] = createSignal(false);
+  const [limit, raise] = createLimit(PREFIXES_SHOWN);
   const usage = load(
     () => ({ asked: parameter('prefix'), compacted: cluster().usesRanges || cluster().compactRevision }),
     async ({ asked }, signal, show: (sums: UsageSoFar & { prefix: string }) => void) => {
       setStopped(false);
       const prefix = asked ?? (await firstBranching(signal));
       for (let isFirst = true; ; isFirst = false) {
-        const sums = { ...(await call('usage', { prefix, separator: '/', isFirst }, signal)), prefix };
+        const sums = {
+          ...(await call('usage', { prefix, separator: '/', isFirst, limit: limit() }, signal)),
+          prefix,
+        };
         if (sums.isDone || isStopped()) return sums;
         show(sums);
       }
@@ -71,6 +78,7 @@ function Measured(): JSX.Element {
               isStopped={isStopped()}
               onStop={() => setStopped(true)}
               onAgain={usage.reload}
+              onMore={() => [raise(), usage.reload()]}
             />
             <Show when={sums().largest.length > 0}>
               <Largest keys={sums().largest} />
@@ -181,6 +189,7 @@ interface Measurement {
   readonly isStopped: boolean;
   readonly onStop: () => void;
   readonly onAgain: () => void;
+  readonly onMore: () => void;
 }
 
 function Progress(props: Measurement): JSX.Element {
@@ -251,6 +260,11 @@ function Prefixes(props: Measurement): JSX.Element {
           line(t('space.others', { n: count(props.sums.otherCount) }), props.sums.others)}
         {sizeOf(props.sums.direct) > 0 && line(t('space.direct'), props.sums.direct)}
       </Table>
+      <More
+        shown={props.sums.prefixes.length}
+        total={props.sums.prefixes.length + props.sums.otherCount}
+        onMore={props.onMore}
+      />
     </section>
   );
 }

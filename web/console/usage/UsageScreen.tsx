@@ -1,8 +1,10 @@
 /** What takes the space and the time. */
+
 import { dynamic, type JSX } from '@solidjs/web';
 import { createMemo } from 'solid-js';
 import { Locks } from '../leases/Locks.js';
 import { Choice } from '../parts/small.js';
+import { cluster } from '../shell/live.js';
 import { go, href, parameter } from '../shell/route.js';
 import { t } from '../texts/index.js';
 import { Leases, Watches, Writers } from './activity.js';
@@ -10,6 +12,11 @@ import { Space } from './Space.js';
 
 const TABS = { space: Space, writers: Writers, watches: Watches, leases: Leases, locks: Locks };
 const NAMES = Object.keys(TABS) as (keyof typeof TABS)[];
+
+/** A member lists its watches and leases only for the root role. etcd may list the leases for others. */
+function isOffered(name: keyof typeof TABS): boolean {
+  return cluster().session.isRoot || (name !== 'watches' && (name !== 'leases' || cluster().usesRanges));
+}
 
 export function UsageScreen(): JSX.Element {
   const tab = createMemo(() => NAMES.find((name) => name === parameter('tab')) ?? 'space');
@@ -20,7 +27,7 @@ export function UsageScreen(): JSX.Element {
         <h1>{t(`usage.${tab()}-title`)}</h1>
         <Choice
           label={t('screen.usage')}
-          options={NAMES}
+          options={NAMES.filter(isOffered)}
           chosen={tab()}
           text={(name) => t(`usage.${name}`)}
           onChoose={(name) => go(href('usage', { tab: name }))}

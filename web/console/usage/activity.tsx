@@ -1,12 +1,14 @@
 /** Who writes, who watches, and which leases hold the most keys. */
+
 import type { JSX } from '@solidjs/web';
-import { createSignal, For, onCleanup, Show } from 'solid-js';
+import { createSignal, For, Show, untrack } from 'solid-js';
 import type { WrittenPrefix } from '../../../src/admin/console/protocol.js';
 import { LeaseButton } from '../leases/LeaseDialog.js';
+import { createLimit, More } from '../parts/more.js';
 import { Choice, Meter, Problem, rangeText, Table } from '../parts/small.js';
 import { call, sleep } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
-import { load } from '../shell/load.js';
+import { load, loadEvery } from '../shell/load.js';
 import { href } from '../shell/route.js';
 import { count, duration, figure, percent, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
@@ -17,6 +19,9 @@ const WRITERS_MS = 1000;
 const READINGS_MAX = 15;
 const WRITERS_SHOWN = 20;
 const LISTS_MS = 3000;
+const LEASES_SHOWN = 100;
+/** With etcd, each lease costs a request. */
+const ETCD_LEASES_MS = 30_000;
 
 interface Rates {
   readonly seconds: number;
@@ -60,6 +65,7 @@ export function Writers(): JSX.Element {
 
 function WrittenPrefixes(): JSX.Element {
   const [depth, setDepth] = createSignal('2');
+  const [limit, raise] = createLimit(WRITERS_SHOWN);
   const rates = load(() => Number(depth()), followWriters);
   const rows = () => rates.value()?.rows ?? [];
   const total = () => rows().reduce((sum, [, each]) => sum + each, 0);
@@ -87,51 +93,40 @@ function WrittenPrefixes(): JSX.Element {
           label={t('usage.writers')}
           headings={[t('table.prefix'), t('writers.users'), t('table.share'), `${t('writers.rate')}>`]}
         >
-          <For each={rows().slice(0, WRITERS_SHOWN)}>
-            {([prefix, perSecond]) => (
+          <For each={rows().slice(0, limit())} keyed={([prefix]) => prefix}>
+            {(row) => (
               <tr>
                 <th scope="row">
-                  <a class="mono" href={href('changes', { prefix })}>
-                    {safe(prefix)}
+                  <a class="mono" href={href('changes', { prefix: row()[0] })}>
+                    {safe(row()[0])}
                   </a>
                 </th>
-                <td class="long">{safe([...(rates.value()?.users.get(prefix) ?? [])].join(', ')) || '–'}</td>
+                <td class="long">
+                  {safe([...(rates.value()?.users.get(row()[0]) ?? [])].join(', ')) || '–'}
+                </td>
                 <td class="share">
                   <span class="with-meter">
-                    <Meter parts={[['live', perSecond / total()]]} />
-                    {percent(perSecond / total())}
+                    <Meter parts={[['live', row()[1] / total()]]} />
+                    {percent(row()[1] / total())}
                   </span>
                 </td>
-                <td class="number">~{figure(perSecond)}</td>
+                <td class="number">~{figure(row()[1])}</td>
               </tr>
             )}
           </For>
         </Table>
       </Show>
-      <More total={rows().length} shown={WRITERS_SHOWN} />
+      <More total={rows().length} shown={limit()} onMore={raise} />
     </section>
   );
 }
 
-function More(props: { readonly total: number; readonly shown: number }): JSX.Element {
-  return (
-    <Show when={props.total > props.shown}>
-      <p class="history-end quiet small">{t('page.more', { n: count(props.total - props.shown) })}</p>
-    </Show>
-  );
-}
-
-function every(ms: number, work: () => void): void {
-  const timer = setInterval(() => document.hidden || work(), ms);
-  onCleanup(() => clearInterval(timer));
-}
-
 export function Watches(): JSX.Element {
-  const watches = load(
+  const watches = loadEvery(
+    LISTS_MS,
     () => cluster().usesRanges,
     async (isEtcd, signal) => (isEtcd ? undefined : call('watches', {}, signal)),
   );
-  every(LISTS_MS, watches.reload);
   const counts = () =>
     cluster().members.flatMap(({ name, watchers }) =>
       watchers === undefined ? [] : `${safe(name)}: ${count(watchers)}`,
@@ -145,7 +140,9 @@ export function Watches(): JSX.Element {
             : watches.value() &&
               t('watches.of', { name: safe(watches.value()!.member), n: count(watches.value()!.watchers) })}
         </p>
-        <p class="quiet">{t('watches.counts', { counts: counts().join(' · ') })}</p>
+        <Show when={counts().length > 0}>
+          <p class="quiet">{t('watches.counts', { counts: counts().join(' · ') })}</p>
+        </Show>
       </header>
       <Problem failure={watches.failure()} />
       <Show when={watches.value()?.ranges.length}>
@@ -171,19 +168,23 @@ export function Watches(): JSX.Element {
             )}
           </For>
         </Table>
-        <More total={watches.value()!.rangeCount} shown={watches.value()!.ranges.length} />
+        <More
+          total={watches.value()!.rangeCount}
+          shown={watches.value()!.ranges.length}
+          beyond={t('watches.beyond')}
+        />
       </Show>
     </section>
   );
 }
 
 export function Leases(): JSX.Element {
-  const leases = load(
+  const [limit, raise] = createLimit(LEASES_SHOWN);
+  const leases = loadEvery(
+    untrack(() => cluster().usesRanges) ? ETCD_LEASES_MS : LISTS_MS,
     () => '',
-    (_, signal) => call('leases', {}, signal),
+    (_, signal) => call('leases', { limit: limit() }, signal),
   );
-  // With etcd, each lease costs a request.
-  every(LISTS_MS, () => cluster().usesRanges || leases.reload());
   return (
     <section class="card flush">
       <header class="card-head">
@@ -198,20 +199,20 @@ export function Leases(): JSX.Element {
           label={t('usage.leases')}
           headings={[t('value.lease'), `${t('leases.ttl')}>`, `${t('screen.keys')}>`, t('leases.example')]}
         >
-          <For each={leases.value()!.leases}>
-            {({ id, grantedTtl, keys, key }) => (
+          <For each={leases.value()!.leases} keyed={({ id }) => id}>
+            {(lease) => (
               <tr>
                 <th scope="row" class="mono">
-                  <LeaseButton id={id} onRevoked={leases.reload}>
-                    {id}
+                  <LeaseButton id={lease().id} onRevoked={leases.reload}>
+                    {lease().id}
                   </LeaseButton>
                 </th>
-                <td class="number">{duration(1000 * grantedTtl)}</td>
-                <td class="number">{count(keys)}</td>
+                <td class="number">{duration(1000 * lease().grantedTtl)}</td>
+                <td class="number">{count(lease().keys)}</td>
                 <td class="long">
-                  <Show when={key}>
-                    <a class="mono" href={href('keys', { key })}>
-                      {safe(key)}
+                  <Show when={lease().key}>
+                    <a class="mono" href={href('keys', { key: lease().key })}>
+                      {safe(lease().key)}
                     </a>
                   </Show>
                 </td>
@@ -219,7 +220,11 @@ export function Leases(): JSX.Element {
             )}
           </For>
         </Table>
-        <More total={leases.value()!.total} shown={leases.value()!.leases.length} />
+        <More
+          total={leases.value()!.total}
+          shown={leases.value()!.leases.length}
+          onMore={() => [raise(), leases.reload()]}
+        />
       </Show>
     </section>
   );

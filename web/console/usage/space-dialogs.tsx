@@ -43,18 +43,20 @@ export function Compact(): JSX.Element {
 export function Defragment(): JSX.Element {
   const voters = () =>
     cluster().members.filter(({ isLearner, fileBytes }) => !isLearner && fileBytes !== undefined);
+  const reachable = () => voters().filter(({ isAddressable }) => isAddressable);
   // The command would also defragment the members that are not listed.
   const isWholeCluster = () => voters().length === cluster().members.length;
   const run = async (): Promise<string> => {
-    for (const { id } of voters().filter(({ isAddressable }) => isAddressable))
-      await call('defragment', { id });
-    return t('defragment.done');
+    const members = reachable().map(({ id, name }) => ({ id, name }));
+    for (const { id } of members) await call('defragment', { id });
+    return t('defragment.done', { names: safe(members.map(({ name }) => name).join(', ')) });
   };
   return (
     <Confirm
       title={t('defragment.title')}
       command={isWholeCluster() ? commandLine('defrag', [], '--cluster') : undefined}
       button={t('defragment.run')}
+      isReady={reachable().length > 0}
       run={run}
     >
       <p>{t(cluster().usesRanges ? 'defragment.help-etcd' : 'defragment.help')}</p>

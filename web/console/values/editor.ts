@@ -30,6 +30,20 @@ const THEME = EditorView.theme({
   },
 });
 
+/** Chromium replaces a selection with inline styles, which the content policy forbids, so the editor does it instead. */
+const TYPING_OVER_SELECTION = EditorView.domEventHandlers({
+  beforeinput: ({ inputType, data }, editor) =>
+    inputType === 'insertText' && data !== null && replaceSelection(editor, data),
+  // The input method goes on at the cursor.
+  compositionstart: (_, editor) => void replaceSelection(editor, ''),
+});
+
+function replaceSelection(editor: EditorView, text: string): boolean {
+  if (editor.state.readOnly || editor.state.selection.main.empty) return false;
+  editor.dispatch(editor.state.replaceSelection(text), { userEvent: 'input.type', scrollIntoView: true });
+  return true;
+}
+
 export interface EditorOptions {
   readonly text: string;
   readonly view: View;
@@ -54,7 +68,14 @@ export function mountEditor(host: HTMLElement, options: EditorOptions, onEdit: (
   const layout = onChange && layoutOf(text, options.isIndented === true);
   const found = new Compartment();
   const extensions = [
-    [THEME, syntaxHighlighting(COLOURS), highlightSpecialChars(), history(), found.of([])],
+    [
+      THEME,
+      TYPING_OVER_SELECTION,
+      syntaxHighlighting(COLOURS),
+      highlightSpecialChars(),
+      history(),
+      found.of([]),
+    ],
     // The default for Enter also removes the white space around the cursor.
     keymap.of([
       { key: 'Enter', run: (editor) => editor.state.readOnly || insertNewlineKeepIndent(editor) },
