@@ -24,16 +24,8 @@ export function select(key: string, isPrefix: boolean, replace = false): void {
   );
 }
 
-export function TreeView(props: { readonly tree: Tree }): JSX.Element {
-  const { tree } = props;
-  let inView: readonly Row[] = [];
-  let movedAt = Number.NEGATIVE_INFINITY;
-  const chosen = createMemo(() => parameter('key') ?? parameter('prefix'));
-  const isChosen = (row: Row) =>
-    row.kind === 'node' &&
-    row.node.key === chosen() &&
-    row.node.isPrefix === (parameter('key') === undefined);
-  const selected = createMemo(() => tree.rows().findIndex(isChosen));
+/** Opens the tree at what the address names. Returns the function that steps on a row. */
+function followAddress(tree: Tree, chosen: () => string | undefined) {
   // A prefix that a link leads to opens. One that the user has stepped on in the tree stays as it is.
   let steppedOn: string | undefined;
   const step = ({ key, isPrefix }: ChildRow, replace: boolean): void => {
@@ -50,6 +42,20 @@ export function TreeView(props: { readonly tree: Tree }): JSX.Element {
     () => [chosen(), occasion()],
     () => void untrack(show),
   );
+  return step;
+}
+
+export function TreeView(props: { readonly tree: Tree }): JSX.Element {
+  const { tree } = props;
+  let inView: readonly Row[] = [];
+  let movedAt = Number.NEGATIVE_INFINITY;
+  const chosen = createMemo(() => parameter('key') ?? parameter('prefix'));
+  const isChosen = (row: Row) =>
+    row.kind === 'node' &&
+    row.node.key === chosen() &&
+    row.node.isPrefix === (parameter('key') === undefined);
+  const selected = createMemo(() => tree.rows().findIndex(isChosen));
+  const step = followAddress(tree, chosen);
   const whenStill = async (): Promise<void> => {
     while (performance.now() - movedAt < POINTER_REST_MS) await sleep(100);
   };

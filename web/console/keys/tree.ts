@@ -135,23 +135,28 @@ export class Tree {
   ): void {
     const level = this.#levels.get(prefix);
     if (level === undefined || isBefore(start, level.start)) return;
-    // The level was opened at an earlier key meanwhile, so this page would follow a gap.
-    if (level.next !== '' && isBefore(level.next, start)) return;
+    // A refresh must not lengthen a partial level, because that would push the rows below it out of view.
+    const isBeyond = (key: string): boolean => level.next !== '' && !isBefore(key, level.next);
+    if (isBeyond(start)) return;
+    const last = page.next || page.children.at(-1)?.key;
+    const end = last !== undefined && isBeyond(last) ? level.next : page.next;
     const from = firstFrom(level.nodes, start);
-    const to = page.next === '' ? level.nodes.length : firstFrom(level.nodes, page.next);
+    const to = end === '' ? level.nodes.length : firstFrom(level.nodes, end);
     const known = new Map(level.nodes.slice(from, to).map((node) => [node.key, node]));
-    const fresh = page.children.map((child): Node => {
-      const node = known.get(child.key);
-      return node?.keys === child.keys && node.modRevision === child.modRevision
-        ? node
-        : { ...child, changedAt: performance.now() };
-    });
+    const fresh = page.children
+      .filter(({ key }) => !isBeyond(key))
+      .map((child): Node => {
+        const node = known.get(child.key);
+        return node?.keys === child.keys && node.modRevision === child.modRevision
+          ? node
+          : { ...child, changedAt: performance.now() };
+      });
     const nodes = [...level.nodes.slice(0, from), ...fresh, ...level.nodes.slice(to)];
     this.#set(prefix, {
       ...level,
       nodes,
       total: page.total,
-      next: to === level.nodes.length ? page.next : level.next,
+      next: to === level.nodes.length ? end : level.next,
     });
   }
 
