@@ -8,6 +8,7 @@ import { render, setTrustedTypesPolicy } from '@solidjs/web';
 import { setLanguageOnce } from '../kit/language.js';
 import { followTheme } from '../kit/theme.js';
 import { App } from './shell/App.js';
+import { keepPresses } from './shell/presses.js';
 import { beginSession } from './shell/session.js';
 
 declare const trustedTypes:
@@ -25,5 +26,6 @@ if (typeof trustedTypes !== 'undefined') {
 }
 setLanguageOnce(new URLSearchParams(location.search).get('lang'));
 followTheme();
+keepPresses();
 void beginSession();
 render(() => <App />, document.getElementById('console')!);
