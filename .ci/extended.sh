@@ -40,7 +40,7 @@ step_extended-package() {
   npm test -- --all tests/release/package/install.test
 }
 
-step_extended-console() { test_console blind commands locks-and-users on-call-changes outage slow-requests transfer values; }
+step_extended-console() { test_console blind commands locks-and-users on-call-changes outage sessions slow-requests transfer values; }
 
 # Slow requests, traces and profiles, with a real Kubernetes API server. One file at a time, because load changes what is slow.
 step_diagnostics() {

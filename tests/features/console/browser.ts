@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
+import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core';
 import {
   eventually,
   type MemberProcess,
@@ -16,7 +16,10 @@ import { CHROMIUM_FLAGS, findChromium } from '../lab/page.js';
 
 export const CONSOLE_FLAG = '--listen-console-urls=http://127.0.0.1:0';
 
-/** Only a test that fails waits this long. */
+/** People hold a button for about this long, in which the page may change under the pointer. */
+const PRESS_MS = 100;
+
+export const PHONE = { viewport: { width: 390, height: 720 }, hasTouch: true, isMobile: true };
 
 export const skipWithoutBrowser = skipUnless(
   findChromium() !== undefined && existsSync(join(REPOSITORY_ROOT, 'dist/console/index.html')),
@@ -38,14 +41,23 @@ export class ConsoleBrowser {
   }
 
   /** Opens an address in a profile of its own. */
-  async open(address: string): Promise<Page> {
+  async open(address: string, options: BrowserContextOptions = {}): Promise<Page> {
     const context = await this.#browser.newContext({
       viewport: { width: 1440, height: 900 },
       locale: 'en',
       reducedMotion: 'reduce',
+      ...options,
     });
     context.setDefaultTimeout(WAIT_TIMEOUT_MS);
-    const page = await context.newPage();
+    return this.#watch(await context.newPage(), address);
+  }
+
+  /** Opens another tab in the profile of a page. */
+  async openTab(beside: Page): Promise<Page> {
+    return this.#watch(await beside.context().newPage(), beside.url());
+  }
+
+  async #watch(page: Page, address: string): Promise<Page> {
     page.on('pageerror', (error) => this.problems.push(String(error.stack)));
     page.on('dialog', (dialog) => this.problems.push(`a script opened a dialog: ${dialog.message()}`));
     page.on(
@@ -71,8 +83,17 @@ export function linkOf(member: MemberProcess): Promise<string> {
 }
 
 /** Runs `quoinctl console` until it is killed. */
-export async function serveConsole(...flags: string[]): Promise<{ link: string; process: ChildProcess }> {
-  const child = spawn(process.execPath, [join(REPOSITORY_ROOT, 'bin/quoinctl'), 'console', ...flags]);
+export function serveConsole(...flags: string[]): Promise<{ link: string; process: ChildProcess }> {
+  return serveConsoleWith([], flags);
+}
+
+export async function serveConsoleWith(nodeFlags: readonly string[], flags: readonly string[]) {
+  const child = spawn(process.execPath, [
+    ...nodeFlags,
+    join(REPOSITORY_ROOT, 'bin/quoinctl'),
+    'console',
+    ...flags,
+  ]);
   process.once('exit', () => child.kill('SIGKILL'));
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
@@ -90,7 +111,32 @@ export async function sees(within: Page | Locator, text: string | RegExp): Promi
 }
 
 export function press(within: Page | Locator, name: string): Promise<void> {
-  return within.getByRole('button', { name, exact: true }).first().click();
+  return within.getByRole('button', { name, exact: true }).first().click({ delay: PRESS_MS });
+}
+
+/** Both clicks land on the same spot, whatever is there by the time of the second. */
+export async function doubleClick(page: Page, target: Locator): Promise<void> {
+  await target.hover();
+  for (const clickCount of [1, 2]) {
+    await page.mouse.down({ clickCount });
+    await page.waitForTimeout(PRESS_MS / 2);
+    await page.mouse.up({ clickCount });
+    await page.waitForTimeout(PRESS_MS);
+  }
+}
+
+/** Holds back the page's next call of this name until the returned function is called. */
+export async function hold(page: Page, name: string): Promise<() => void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  await page.route(`**/api/${name}`, (route) => promise.then(() => route.continue()), { times: 1 });
+  return resolve;
+}
+
+export async function logIn(page: Page, name: string, password: string): Promise<void> {
+  await page.getByLabel('User').fill(name);
+  await page.getByLabel('Password').fill(password);
+  await press(page, 'Log in');
+  await page.getByRole('button', { name: 'Log out' }).waitFor();
 }
 
 const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js');

@@ -158,7 +158,7 @@ describe('offered commands', { skip: skipWithoutBrowser }, () => {
       await open('key', ODD, 'Delete…');
       await paste(shell);
       assert.equal(await stored(ODD), undefined);
-      await press(page, 'Put back…');
+      await press(page, 'Restore the deleted value…');
       await paste(shell, 'y\n');
       assert.equal(await stored(ODD), ODD);
       await open('prefix', ODD, 'Delete…');

@@ -61,6 +61,7 @@ describe('an outage', { skip: skipWithoutBrowser }, () => {
     await inspect(page, `${name}-at-risk`);
     await second.kill9();
     await sees(page, 'Stopped: 1 of 3 respond, and 2 are needed.');
+    await sees(page, 'You can still read the keys that m1 has');
     // Only the tool has a second route to the missing members, and so the evidence for this advice.
     await sees(page, name === 'member' ? 'check them from another host' : '--force-new-cluster');
     await inspect(page, `${name}-stopped`);
@@ -73,7 +74,7 @@ describe('an outage', { skip: skipWithoutBrowser }, () => {
     await cluster.start();
     await seesLeader(cluster, page, 3);
     await visit(page, '#/changes');
-    await press(page, 'Put back…');
+    await press(page, 'Restore the previous value…');
     await sees(page, '0 to create, 1 to change');
     await press(page.getByTestId('sheet'), 'Restore');
     await sees(page, 'Restored 1 key.');
@@ -95,7 +96,7 @@ describe('an outage', { skip: skipWithoutBrowser }, () => {
     const cluster = await launch(t, 'quoin', CONSOLE_FLAG, '--console-write');
     const page = await browser.open(await linkOf(cluster.members[0]!));
     await visit(page, '#/changes');
-    await press(page, 'Put back…');
+    await press(page, 'Restore the previous value…');
     await sees(page, '0 to create, 1 to change');
     const plans: string[] = [];
     page.on('request', (request) => request.url().endsWith('/planUndo') && plans.push(request.url()));

@@ -153,7 +153,10 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
     await visit(page, '#/changes?prefix=/app/');
     await sees(page, '214 keys in /app/v1/');
     await inspect(page, 'changes');
-    await press(page, 'Restore…');
+    await press(
+      page.getByTestId('revision').filter({ hasText: '214 keys' }),
+      'Restore the prefix to before this…',
+    );
     await sees(sheet(), '214 to create, 0 to change, 0 to delete.');
     await sees(sheet(), 'This takes 2 transactions');
     await inspect(page, 'changes-restore');

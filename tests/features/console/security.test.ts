@@ -250,11 +250,12 @@ test('users keep their rights, and a login without a majority opens only the ove
     leases: {},
     lease: { id: lease },
     revokeLease: { id: lease, digest: '' },
+    locks: {},
     lock: { name: 'k' },
     changeAccess: { action: 'grant-role', user: 'ann', role: 'root' },
     compact: { revision: 1 },
   })) {
-    assert.equal((await ann.call(name, body)).code, 'denied', name);
+    assert.equal((await ann.call(name, { limit: 10, ...body })).code, 'denied', name);
   }
   assert.equal((await ann.call('overview', OVERVIEW)).backup, undefined);
   const tool = await serveConsole(`--endpoints=${first.endpoint}`, '--user=ann:a');

@@ -41,7 +41,7 @@ for (const program of ['quoin', 'etcd'] as const) {
     }
 
     async function open(field: 'key' | 'prefix', name: string, button: string): Promise<void> {
-      if (await sheet().count()) await press(sheet(), 'Cancel');
+      if (await sheet().count()) await press(sheet(), 'Close');
       await visit(page, `#/keys?${field}=${name}`);
       await sees(page.locator('.path'), name || 'All keys');
       await press(page, button);
@@ -208,7 +208,7 @@ for (const program of ['quoin', 'etcd'] as const) {
       await client.put('/owner', 'nobody');
       await putLeased('/owner', 'me');
       await open('key', '/owner', 'History');
-      await press(page, 'Put back…');
+      await press(page, 'Restore the previous value…');
       await sees(sheet(), 'have a lease now and had none then: 1');
       assert.ok(await sheet().getByRole('button', { name: 'Restore' }).isDisabled());
       await sheet().getByRole('checkbox').check();
@@ -286,7 +286,7 @@ for (const program of ['quoin', 'etcd'] as const) {
       const buttons = () => page.getByRole('button', { name: /^(Edit|Delete…|Rename…|Upload…)$/ });
       await visit(page, '#/keys?key=/rw/a');
       await buttons().nth(3).waitFor();
-      await Promise.all([page.waitForResponse('**/api/rights'), visit(page, '#/keys?key=/ro/a')]);
+      await visit(page, '#/keys?key=/ro/a');
       await sees(page.locator('.cm-content'), 'read');
       assert.equal(await buttons().count(), 0);
       assert.doesNotMatch(await page.getByTestId('banner').innerText(), /rejects/);

@@ -112,7 +112,7 @@ describe('values in the console', { skip: skipWithoutBrowser }, () => {
     assert.equal(await save('/app/draft'), 'careful-a');
   });
 
-  test('Changes and Put back show a change far into a large value', async () => {
+  test('Changes and a restore show a change far into a large value', async () => {
     const routes = (upstream: string): string =>
       JSON.stringify({ routes: Array.from({ length: 9000 }, (_, i) => `route-${i}`), upstream });
     const pod = (name: string) => kubernetesObject(`${'x'.repeat(6000)}${name}`);
@@ -124,7 +124,7 @@ describe('values in the console', { skip: skipWithoutBrowser }, () => {
     await sees(page.getByTestId('revision').first(), /name: x+… [\d,]+ characters …x+green/);
     await sees(page.getByTestId('revision').nth(1), '"upstream": "green"');
     await inspect(page, 'changes-large');
-    await press(page.getByTestId('revision').nth(1), 'Put back…');
+    await press(page.getByTestId('revision').nth(1), 'Restore the previous value…');
     await sees(sheet().locator('.added'), '"upstream": "blue"');
     await keys('Escape');
   });

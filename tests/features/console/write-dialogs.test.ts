@@ -6,7 +6,7 @@ import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { connect } from '../../../src/programs/exports/client.js';
 import { MemberProcess, skipWithoutServer, tempDir } from '../../support/harness/index.js';
-import { ConsoleBrowser, press, sees, serveConsole, skipWithoutBrowser, visit } from './browser.js';
+import { ConsoleBrowser, hold, press, sees, serveConsole, skipWithoutBrowser, visit } from './browser.js';
 
 for (const program of ['quoin', 'etcd'] as const) {
   describe(`dialogs on ${program}`, { skip: skipWithoutBrowser || skipWithoutServer(program) }, () => {
@@ -22,7 +22,7 @@ for (const program of ['quoin', 'etcd'] as const) {
     const rangeOf = (name: string) => ({ key: Buffer.from(`${name}/`), rangeEnd: Buffer.from(`${name}0`) });
 
     async function go(fragment: string): Promise<void> {
-      if (await sheet().count()) await press(sheet(), 'Cancel');
+      if (await sheet().count()) await press(sheet(), 'Close');
       await visit(page, fragment);
     }
 
@@ -30,14 +30,6 @@ for (const program of ['quoin', 'etcd'] as const) {
       await go(`#/keys?${field}=${encodeURIComponent(name)}`);
       await page.locator('.path').filter({ hasText: shown }).waitFor();
       await press(page, button);
-    }
-
-    /** Holds back the page's next call of this name until the returned function is called. */
-    async function hold(name: string): Promise<() => void> {
-      let resolve!: () => void;
-      const promise = new Promise<void>((done) => (resolve = done));
-      await page.route(`**/api/${name}`, (route) => promise.then(() => route.continue()), { times: 1 });
-      return resolve;
     }
 
     async function pick(path: string, text: string): Promise<void> {
@@ -135,28 +127,17 @@ for (const program of ['quoin', 'etcd'] as const) {
       await sees(page, 'Revoked the lease, and deleted 3 keys.');
     });
 
-    test('a write that fails after its dialog was closed says so', async () => {
+    test('a dialog stays until its write has ended, and then says how', async () => {
       await client.put('/slow', 'old');
       await client.put('/slow', 'new');
       await open('key', '/slow', 'History');
-      await press(page, 'Put back…');
-      const release = await hold('applyUndo');
+      await press(page, 'Restore the previous value…');
+      const release = await hold(page, 'applyUndo');
       await press(sheet(), 'Restore');
-      await press(sheet(), 'Cancel');
+      await page.keyboard.press('Escape');
       await client.put('/slow', 'newer');
       release();
-      await sees(page, '/slow changed after the preview');
-    });
-
-    test('a write that ends after its dialog was closed leaves the next dialog open', async () => {
-      await client.put('/late/a', '');
-      await open('key', '/late/a', 'Delete…');
-      const release = await hold('delete');
-      await press(sheet(), 'Delete');
-      await open('prefix', '/late/', 'Import…');
-      release();
-      await sees(page, 'Deleted. You can undo');
-      assert.equal(await sheet().count(), 1);
+      await sees(sheet(), '/slow changed after the preview');
     });
 
     async function type(text: string): Promise<void> {
@@ -171,22 +152,6 @@ for (const program of ['quoin', 'etcd'] as const) {
       await type(text);
       await page.getByRole('button', { name: /^Review/ }).click();
     }
-
-    test('what is typed while a slow save is under way is kept', async () => {
-      await client.put('/typing', 'a');
-      await edit('/typing', 'b');
-      const release = await hold('put');
-      await press(sheet(), 'Save');
-      await press(sheet(), 'Cancel');
-      await type('c');
-      release();
-      await sees(page, 'The key is saved.');
-      assert.deepEqual(
-        [await stored('/typing'), await page.locator('.cm-content').innerText()],
-        ['ab', 'abc'],
-      );
-      await page.getByRole('button', { name: /^Discard/ }).click();
-    });
 
     test('a deleted key is written again with a lease whose ID is negative', async () => {
       const key = Buffer.from('/negative');
@@ -204,9 +169,9 @@ for (const program of ['quoin', 'etcd'] as const) {
       await Promise.all(Array.from({ length: 300 }, (_, i) => client.put(`/many/${i}`, '')));
       await client.rpc.kv.deleteRange(rangeOf('/many'));
       await go('#/changes?prefix=/many/');
-      await press(page, 'Restore…');
+      await press(page, 'Restore the prefix to before this…');
       await sees(sheet(), 'This takes 3 transactions');
-      const release = await hold('applyUndo');
+      const release = await hold(page, 'applyUndo');
       await press(sheet(), 'Restore');
       await sees(sheet(), 'Written 0 of 300');
       await Promise.all([

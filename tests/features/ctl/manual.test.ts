@@ -90,7 +90,7 @@ test("the manual's commands work with the variables of its index", { skip }, asy
   const calls = await expand(lines, home);
   assert.ok(lines.length > 30);
   assert.deepEqual([...new Set(calls.map(({ line }) => line))], [...new Set(lines)]);
-  writeFileSync(join(home, 'keys.json'), '{"keys": [{"key": "/a", "value": "1"}]}');
+  writeFileSync(join(home, 'keys.json'), '{"keys": [{"key": "/service/a", "value": "1"}]}');
   process.chdir(home);
   t.after(() => process.chdir(REPOSITORY_ROOT));
 
