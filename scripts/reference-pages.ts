@@ -100,6 +100,15 @@ class Catalogue extends Exposition {
     this.rows.set(name, [code(name), type, Object.keys(first[0]).map(code).join(', '), prose(help)]);
   }
 
+  override countersBy(...[name, help, label, , samples]: Parameters<Exposition['countersBy']>): void {
+    this.series(
+      name,
+      'counter',
+      help,
+      Array.from(samples, ([labels]) => [{ [label]: '', ...labels }, 0]),
+    );
+  }
+
   override histograms(name: string, help: string, samples: Iterable<readonly [Labels, unknown]>): void {
     this.series(name, 'histogram', help, samples);
   }
