@@ -41,7 +41,7 @@ function fieldsOf({ hash, revision, totalKeys, totalBytes, version }: SnapshotSt
     numberField('totalKey', 'Keys', 'TOTAL KEYS', totalKeys),
     numberField('totalSize', 'Size', 'TOTAL SIZE', totalBytes, bytesText(totalBytes)),
   ];
-  // Files from before etcd 3.6 have no version, and etcdutl then omits the field.
+  // Files from before etcd 3.6 have no version, and the output is then that of etcdutl 3.5.
   if (version !== '') {
     row.push({
       simple: version,
