@@ -10,6 +10,7 @@
  * Start with `session/session.ts`.
  */
 import { render } from '@solidjs/web';
+import { Errored } from 'solid-js';
 import {
   decodeFragment,
   encodeScript,
@@ -23,6 +24,7 @@ import { followTheme } from '../kit/theme.js';
 import { setLanguageOnce } from './i18n/index.js';
 import { storyOf } from './lessons/story.js';
 import { App } from './page/App.js';
+import { Failure } from './page/Notices.js';
 import { Session } from './session/session.js';
 import { openFragment } from './share/open.js';
 import { openWhatIf } from './share/what-if.js';
@@ -60,7 +62,14 @@ window.__lab = {
   SimRun,
   labScript,
 };
-render(() => <App session={session} isEmbedded={query.has('embed')} />, document.getElementById('lab')!);
+render(
+  () => (
+    <Errored fallback={(error) => <Failure error={error()} />}>
+      <App session={session} isEmbedded={query.has('embed')} />
+    </Errored>
+  ),
+  document.getElementById('lab')!,
+);
 const isOpen =
   (await openWhatIf(session, query.get('what-if'))) || (await openFragment(session, location.hash));
 if (!isOpen) await storyOf(session).openFirstMinute();

@@ -13,6 +13,7 @@
 export { QUOIN_VERSION } from '../../rpc/wire/index.js';
 export { Operator } from './act/operator.js';
 export {
+  ACTIONS_MAX,
   EVENTS_KEPT_MAX,
   KEYS_SHOWN,
   LOG_ENTRIES_SHOWN,
@@ -31,7 +32,9 @@ export {
   encodeSimLink,
   type LabLink,
   LinkError,
+  NewerLinkError,
   OutdatedLinkError,
+  type Place,
   type RunEnd,
 } from './script/link.js';
 export { MUTANT_NAMES, type MutantName } from './script/mutant-name.js';

@@ -59,9 +59,9 @@ function assertFilled(seen: Seen, member: number, index: number): void {
 }
 
 /** The bubble of the newest request says how it stands, and its text is whole. */
-async function assertClient({ page }: Seen, state: string): Promise<void> {
+async function assertClient({ page }: Seen, state: RegExp): Promise<void> {
   const shown = await page.page.getByTestId('client-state').last().textContent();
-  assert.equal(shown, state);
+  assert.match(shown!, state);
 }
 
 function assertEqualLogs(seen: Seen, members: number): void {
@@ -118,7 +118,7 @@ const WRITE: Record<string, Expectation> = {
   },
   'write.answer': async (seen) => {
     await assertOperations(seen, 'answered');
-    await assertClient(seen, 'OK');
+    await assertClient(seen, /^(OK|成功)$/);
   },
   'write.learn': (seen, memory) => {
     assert.equal(count(seen, memory.index, 'filled'), 5);
@@ -182,7 +182,15 @@ const PARTITION: Record<string, Expectation> = {
     assert.equal(leaders(seen).length, 1);
     assertEqualLogs(seen, 5);
   },
-  'partition.down': (seen) => assert.equal(seen.members.filter(({ state }) => state === 'down').length, 3),
+  'partition.down': (seen) => {
+    assert.equal(seen.members.filter(({ state }) => state === 'down').length, 3);
+    const { last } = newestLeader(seen);
+    assert.equal(
+      seen.boxes.filter(({ index, durable }) => index === last && durable).length,
+      5,
+      'no disk has lost it',
+    );
+  },
   'partition.halt': (seen, memory) => {
     const last = newestLeader(seen).last;
     assertDashed(seen, memory.leader, last);

@@ -45,6 +45,7 @@ for (const language of ['en', 'zh-CN'] as const) {
       assert.ok((await lab.text('caption-topic')).startsWith(texts[`gallery.${id}.title`]!), id);
       assert.equal(await lab.text('caption'), texts[`gallery.${id}.watch`], id);
       await playToTheEnd(lab, pausesMs.length, `${language}-${id}`);
+      assert.equal(await lab.text('caption'), texts[`gallery.${id}.end`], id);
       const members = await lab.members();
       assert.ok(members.length >= script.size, id);
       assert.ok(
@@ -91,7 +92,7 @@ for (const language of ['en', 'zh-CN'] as const) {
     const lab = await browser.open({ language, hash: '#gallery=failover' });
     await lab.until('caption-bar', 'data-scenario', 'failover');
     await playToTheEnd(lab, 0, 'failover');
-    assert.equal(await lab.page.getByTestId('client-state').textContent(), 'OK');
+    assert.equal(await lab.page.getByTestId('client-state').textContent(), language === 'en' ? 'OK' : '成功');
     await lab.click('open-lab');
     await lab.click('client');
     await lab.page.locator('[data-step="repeated"] button').click();

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join, normalize } from 'node:path';
-import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
+import { type Browser, type BrowserContext, chromium, type Locator, type Page } from 'playwright-core';
 import { findInPath, REPOSITORY_ROOT } from '../../support/harness/index.js';
 
 const BUNDLE = join(REPOSITORY_ROOT, 'dist', 'lab');
@@ -52,6 +52,7 @@ export interface LabOptions {
   readonly width?: number;
   readonly height?: number;
   readonly reducedMotion?: boolean;
+  readonly hasTouch?: boolean;
   readonly theme?: 'light' | 'dark';
 }
 
@@ -96,6 +97,7 @@ export class LabBrowser {
       reducedMotion: options.reducedMotion === true ? 'reduce' : 'no-preference',
       locale: options.language ?? 'en',
       colorScheme: options.theme ?? 'light',
+      hasTouch: options.hasTouch === true,
       acceptDownloads: true,
     });
     const { base = this.origin } = options;
@@ -169,6 +171,33 @@ export class LabPage {
     return this.page.getByTestId(testId).click();
   }
 
+  /** A click as people make it, which lasts a tenth of a second. */
+  press(target: string | Locator): Promise<void> {
+    return (typeof target === 'string' ? this.page.getByTestId(target) : target).click({ delay: 100 });
+  }
+
+  /** Moves a finger along the points. */
+  async drag(points: readonly { readonly x: number; readonly y: number }[]): Promise<void> {
+    const device = await this.#context.newCDPSession(this.page);
+    for (const [i, point] of points.entries())
+      await device.send('Input.dispatchTouchEvent', {
+        type: i === 0 ? 'touchStart' : 'touchMove',
+        touchPoints: [point],
+      });
+    await device.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+    await device.detach();
+  }
+
+  member(id: number): Locator {
+    return this.page.locator(`[data-testid="member"][data-member="${id}"]`);
+  }
+
+  /** Waits until the run has gone beyond the event that is shown now. */
+  async goesOn(): Promise<void> {
+    const { event } = await this.foot();
+    await this.page.locator(`[data-testid="foot"]:not([data-event="${event}"])`).waitFor();
+  }
+
   text(testId: string): Promise<string> {
     return this.page.getByTestId(testId).innerText();
   }
@@ -195,19 +224,20 @@ export class LabPage {
   picture(): Promise<unknown> {
     return this.page.evaluate(`(() => {
       const all = (selector) => [...document.querySelectorAll(selector)];
+      for (const animation of document.getAnimations()) animation.finish();
       const look = (element) => {
         const style = getComputedStyle(element);
         return [style.borderTopStyle, style.backgroundColor, element.textContent];
       };
       const isSeen = (message) => Number(message.parentElement.getAttribute('opacity')) > 0;
       return {
-        members: all('[data-testid="member"]').map((one) => [one.getAttribute('class'), one.dataset.state]),
+        members: all('[data-testid="member"]').map((one) => [one.dataset.role, one.dataset.state]),
         votes: all('.vote-pip').map((pip) => pip.getAttribute('class')),
         terms: all('.member-term').map((text) => text.textContent),
         boxes: all('[data-testid="log-box"]').map((box) => [box.dataset.member, ...look(box), box.dataset.durable]),
         keys: all('[data-testid="key-value"]').map((key) => key.textContent),
         clients: all('[data-testid="client-state"]').map((text) => text.textContent),
-        messages: all('[data-testid="message"]').filter(isSeen).map(({ dataset }) => dataset.message),
+        messages: all('[data-testid="message"]').filter(isSeen).map(({ dataset }) => dataset.message).sort(),
         groups: all('[data-testid="group"]').map((group) => group.textContent),
       };
     })()`);

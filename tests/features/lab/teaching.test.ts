@@ -106,7 +106,7 @@ test('a linearizable read is drawn, after a reload and a choice of pace', option
   assert.equal((await steps())[2], '9 ≥ 9');
   await advance(lab, 1, 'answer');
   await lab.page.keyboard.press('PageDown');
-  await lab.until('caption-bar', 'data-kind', 'none');
+  await lab.until('caption-bar', 'data-kind', 'free');
   assert.equal(new URL(lab.page.url()).hash, '');
   assert.deepEqual(browser.errors, []);
   await lab.close();

@@ -5,6 +5,7 @@
 import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, For, Show } from 'solid-js';
 import { Icon } from '../controls/ActionButton.js';
+import { HealButton } from '../controls/HealButton.js';
 import { t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';
@@ -27,6 +28,13 @@ export function CaptionBar(props: {
       if (document.activeElement !== document.body) next.focus({ preventScroll: true });
     });
   });
+  let pressed = '';
+  const forward = ({ detail }: MouseEvent): void => {
+    // The second click of a double click was not meant for what the button has become.
+    if (detail > 1 && pressed !== telling().next) return;
+    pressed = telling().next;
+    telling().forward();
+  };
   return (
     <section
       class="caption-bar"
@@ -41,26 +49,16 @@ export function CaptionBar(props: {
       data-paused={story().scenario()?.paused.toString()}
       data-ended={(story().scenario() ?? story().shared())?.ended.toString()}
     >
-      <CaptionText telling={telling()} />
+      <CaptionText session={props.session} telling={telling()} />
       <div class="caption-controls">
         <Side {...props} isLesson={telling().kind === 'lesson'} auto={auto} />
-        <button
-          type="button"
-          class="back"
-          aria-label={t('lesson.back')}
-          title={t('lesson.back')}
-          disabled={telling().backward === undefined}
-          data-testid="back"
-          onClick={() => telling().backward?.()}
-        >
-          <Icon path="M10 3L5 8L10 13" isOpen />
-        </button>
+        <Back telling={telling()} />
         <button
           ref={next}
           type="button"
           class={['primary next', { running: telling().isRunning }]}
           data-testid="next"
-          onClick={() => telling().forward()}
+          onClick={forward}
         >
           {telling().next}
           <Icon path="M6 3L11 8L6 13" isOpen />
@@ -70,13 +68,34 @@ export function CaptionBar(props: {
   );
 }
 
-function CaptionText(props: { readonly telling: Telling }): JSX.Element {
+function Back(props: { readonly telling: Telling }): JSX.Element {
+  const name = () => props.telling.back ?? t('lesson.back');
+  return (
+    <button
+      type="button"
+      class="back"
+      aria-label={name()}
+      title={name()}
+      aria-disabled={props.telling.backward === undefined ? 'true' : undefined}
+      data-testid="back"
+      onClick={() => props.telling.backward?.()}
+    >
+      <Icon path="M10 3L5 8L10 13" isOpen />
+      {props.telling.back}
+    </button>
+  );
+}
+
+function CaptionText(props: { readonly session: Session; readonly telling: Telling }): JSX.Element {
   // Every other part of a lesson's caption stood between asterisks; what readers write stays as it is.
   const caption = createMemo(() => props.telling.caption);
   const isLesson = createMemo(() => props.telling.kind === 'lesson');
   const parts = () => (isLesson() ? caption().split('*') : [caption()]);
   return (
     <div class="caption-text" aria-live="polite">
+      <Show when={props.telling.kind === 'free'}>
+        <HealButton session={props.session} />
+      </Show>
       <Show when={props.telling.topic !== ''}>
         <p class="caption-topic" data-testid="caption-topic">
           {props.telling.topic}
@@ -113,7 +132,7 @@ function Side(props: {
         </button>
         <Pace session={props.session} />
       </Show>
-      <Show when={story().scenario()?.scenario.broken !== undefined}>
+      <Show when={story().scenario()?.scenario.broken !== undefined && !story().isFree()}>
         <BreakRule session={props.session} />
       </Show>
       <button

@@ -11,7 +11,7 @@ import { cardText, lessonTitle } from '../lessons/text-of.js';
 import type { Session } from '../session/session.js';
 
 export interface Telling {
-  readonly kind: 'first-minute' | 'lesson' | 'free' | 'scenario' | 'shared' | 'none';
+  readonly kind: 'first-minute' | 'lesson' | 'free' | 'scenario' | 'shared';
   /** The larger whole, in small letters; may be empty. */
   readonly topic: string;
   readonly caption: string;
@@ -20,16 +20,18 @@ export interface Telling {
   readonly forward: () => void;
   /** Undefined: there is nothing to go back to. */
   readonly backward: (() => void) | undefined;
+  /** What going back leads to, if that needs words. */
+  readonly back?: string;
   /** Something is happening; the run stands still by itself. */
   readonly isRunning: boolean;
 }
 
 export function tellingOf(story: Story, session: Session): Telling {
+  if (story.isFree()) return freeTelling(story, session);
   if (story.scenario() !== null) return scenarioTelling(story, session);
   if (story.shared() !== null) return sharedTelling(story, session);
-  const { lesson, phase } = story.lesson();
-  if (lesson !== '') return phase === 'free' ? freeTelling(story) : lessonTelling(story);
-  return story.firstMinute.phase() === 'off' ? plainTelling(story, session) : firstTelling(story);
+  if (story.lesson().lesson !== '') return lessonTelling(story);
+  return story.firstMinute.phase() === 'off' ? freeTelling(story, session) : firstTelling(story);
 }
 
 function firstTelling(story: Story): Telling {
@@ -79,14 +81,17 @@ function lessonTelling(story: Story): Telling {
   };
 }
 
-function freeTelling(story: Story): Telling {
+/** The reader has intervened, or has finished the lessons. */
+function freeTelling(story: Story, session: Session): Telling {
+  const { lesson } = story.lesson();
   return {
     kind: 'free',
-    topic: lessonTitle(story.lesson().lesson),
-    caption: t('lesson.freeText'),
-    next: t('lesson.return'),
-    forward: () => void story.backToLesson(),
-    backward: undefined,
+    topic: '',
+    caption: t(lesson === '' ? 'first.plain' : 'lesson.freeText'),
+    next: t(session.playing() ? 'transport.pause' : 'transport.play'),
+    forward: () => session.togglePlaying(),
+    backward: () => void story.resume(),
+    back: t(lesson === '' ? 'gallery.again' : 'lesson.return'),
     isRunning: false,
   };
 }
@@ -99,7 +104,7 @@ function scenarioTelling(story: Story, session: Session): Telling {
     topic: `${scenarioText(scenario.id, 'title')}${broken ? ` · ${t('gallery.is-broken')}` : ''}`,
     caption: broken
       ? t(ended ? 'gallery.broken-end' : 'gallery.broken-watch')
-      : scenarioText(scenario.id, 'watch'),
+      : scenarioText(scenario.id, ended ? 'end' : 'watch'),
     next: ended ? t('gallery.again') : session.playing() ? t('transport.pause') : t('lesson.continue'),
     forward: ended ? again : () => session.togglePlaying(),
     backward: ended ? undefined : again,
@@ -118,18 +123,5 @@ function sharedTelling(story: Story, session: Session): Telling {
     forward: ended ? again : () => session.togglePlaying(),
     backward: ended ? undefined : again,
     isRunning: !ended && session.playing(),
-  };
-}
-
-/** The reader closed the story and did not open anything else. */
-function plainTelling(story: Story, session: Session): Telling {
-  return {
-    kind: 'none',
-    topic: '',
-    caption: t('first.plain'),
-    next: t(session.playing() ? 'transport.pause' : 'transport.play'),
-    forward: () => session.togglePlaying(),
-    backward: () => void story.openFirstMinute(),
-    isRunning: false,
   };
 }

@@ -6,6 +6,7 @@ import { type TextKey, t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { ActionButton } from './ActionButton.js';
 import { serving } from './compose.js';
+import { HealButton } from './HealButton.js';
 
 export function ActBar(props: { readonly session: Session }): JSX.Element {
   const [key, setKey] = createSignal('x');
@@ -65,6 +66,7 @@ export function ActBar(props: { readonly session: Session }): JSX.Element {
         onAct={() => read(true)}
       />
       <span class="act-space" />
+      <HealButton session={session} />
       <ClusterMenu session={session} via={via()} />
     </section>
   );

@@ -1,11 +1,12 @@
-/** A button that does something to the run; `data-action` is its name for tests. */
+/** A button that does something to the run; `data-action` is its name for tests. It keeps the focus while it is disabled. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import { type TextKey, t } from '../i18n/index.js';
+import { type TextKey, type TextValues, t } from '../i18n/index.js';
 
 export function ActionButton(props: {
   readonly name: string;
   readonly text: TextKey;
+  readonly values?: TextValues;
   readonly onAct: () => void;
   /** Path data of a sign in place of the text, which is in the tooltip then. */
   readonly icon?: string;
@@ -20,10 +21,10 @@ export function ActionButton(props: {
       title={props.icon === undefined ? undefined : t(props.text)}
       data-action={props.name}
       data-testid={props.name}
-      disabled={props.disabled === true}
-      onClick={() => props.onAct()}
+      aria-disabled={props.disabled === true ? 'true' : undefined}
+      onClick={() => props.disabled === true || props.onAct()}
     >
-      <Show when={props.icon} fallback={t(props.text)}>
+      <Show when={props.icon} fallback={t(props.text, props.values)}>
         {(path) => <Icon path={path()} />}
       </Show>
     </button>

@@ -1,4 +1,4 @@
-/** Actions on a member, as far as its state allows them. */
+/** Actions on a member. Each keeps its place while the member's state does not allow it, so that none moves under the pointer. */
 import type { JSX } from '@solidjs/web';
 import { For } from 'solid-js';
 import type { LabAction, MemberView } from '../../../src/simulation/lab/index.js';
@@ -24,16 +24,16 @@ export function MemberActions(props: {
   readonly session: Session;
   readonly member: MemberView;
 }): JSX.Element {
-  const choices = () => choicesOf(props.member, props.session).filter((choice) => choice.possible);
   return (
     <div class="actions">
       <div class="row wrap">
-        <For each={choices()}>
+        <For each={choicesOf(props.member, props.session)} keyed={false}>
           {(choice) => (
             <ActionButton
-              name={choice.name}
-              text={choice.text}
-              onAct={() => props.session.act(choice.action())}
+              name={choice().name}
+              text={choice().text}
+              disabled={!choice().possible}
+              onAct={() => props.session.act(choice().action())}
             />
           )}
         </For>

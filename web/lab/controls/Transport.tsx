@@ -41,13 +41,12 @@ export function Transport(props: { readonly session: Session }): JSX.Element {
       </div>
       <Scrubber session={session} />
       <div class="row">
-        <Show when={!session.isLive()}>
-          <ActionButton
-            name="to-end"
-            text="transport.to-end"
-            onAct={() => session.seek(Number.MAX_SAFE_INTEGER)}
-          />
-        </Show>
+        <ActionButton
+          name="to-end"
+          text="transport.to-end"
+          disabled={session.isLive()}
+          onAct={() => session.seek(Number.MAX_SAFE_INTEGER)}
+        />
         <Show when={session.branches().length > 1}>
           <Branches session={session} />
         </Show>
@@ -57,6 +56,8 @@ export function Transport(props: { readonly session: Session }): JSX.Element {
 }
 
 function Speed(props: { readonly session: Session }): JSX.Element {
+  // A story may have left a speed of its own.
+  const speeds = () => [...new Set([...SPEEDS, props.session.speed()])].sort((a, b) => a - b);
   return (
     <label class="row small">
       <span class="quiet">{t('transport.speed')}</span>
@@ -64,10 +65,10 @@ function Speed(props: { readonly session: Session }): JSX.Element {
         data-testid="speed"
         onChange={(event) => props.session.setSpeed(Number(event.currentTarget.value))}
       >
-        <For each={SPEEDS}>
+        <For each={speeds()}>
           {(speed) => (
             <option value={speed} selected={speed === props.session.speed()}>
-              {speed}×
+              {Number(speed.toPrecision(3))}×
             </option>
           )}
         </For>

@@ -119,6 +119,7 @@ const COPIED_MS = DIRECTED_MS + 2630;
 
 export const FIGURE_8: Scenario = {
   id: 'figure8',
+  entry: 12,
   script: FIGURE_8_SCRIPT,
   startMs: DIRECTED_MS + 300,
   endMs: DIRECTED_MS + 4200,

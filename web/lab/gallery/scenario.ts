@@ -29,6 +29,8 @@ export interface Scenario {
   readonly speed: number;
   /** The member to look at; 0: none in particular. */
   readonly look: number;
+  /** The entry that the captions speak of, which must be in sight. */
+  readonly entry?: number;
   /** The differences between the run and the text; none if all came out. */
   readonly missing: (outcome: Outcome) => readonly string[];
   /** Invariants that fail without any rule being switched off, by an option that is unsafe. */

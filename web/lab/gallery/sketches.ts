@@ -165,7 +165,7 @@ export const SKETCHES: Readonly<Record<string, Sketch & { readonly atMs: number 
   },
   unsynced: {
     atMs: 2300,
-    members: ['1 down 2 2 2', '2 down 2 2 2', '3 down 2 2 2'],
+    members: ['1 down 2 2 2 2?', '2 down 2 2 2', '3 down 2 2 2'],
     cuts: '',
     messages: '',
     client: '',

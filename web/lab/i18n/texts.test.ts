@@ -46,6 +46,7 @@ const LIMITS: readonly (readonly [suffix: string, words: number, ideographs: num
   ['.caption', 15, 30],
   ['.intro', 15, 30],
   ['.watch', 15, 30],
+  ['.end', 15, 30],
   ['.why', 60, 120],
   ['.panel', 60, 120],
   ['.text', 60, 120],

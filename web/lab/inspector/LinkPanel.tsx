@@ -1,5 +1,6 @@
 /** A link: what passes through it, and how to cut it, one way or both. */
 import type { JSX } from '@solidjs/web';
+import { ActionButton } from '../controls/ActionButton.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { linkCut, linkText } from '../stage/link-look.js';
@@ -16,42 +17,32 @@ export function LinkPanel(props: {
   return (
     <>
       <div class="row wrap">
-        <button
-          type="button"
-          data-action="cut"
-          data-testid="cut"
+        <ActionButton
+          name="cut"
+          text="act.cut"
           disabled={cut() === 'both'}
-          onClick={() => act('cut-link', props.from, props.to, false)}
-        >
-          {t('act.cut')}
-        </button>
-        <button
-          type="button"
-          data-action="cut-forward"
-          data-testid="cut-forward"
+          onAct={() => act('cut-link', props.from, props.to, false)}
+        />
+        <ActionButton
+          name="cut-forward"
+          text="act.cut-one-way"
+          values={{ from: props.from, to: props.to }}
           disabled={cut() !== 'none'}
-          onClick={() => act('cut-link', props.from, props.to, true)}
-        >
-          {t('act.cut-one-way', { from: props.from, to: props.to })}
-        </button>
-        <button
-          type="button"
-          data-action="cut-backward"
-          data-testid="cut-backward"
+          onAct={() => act('cut-link', props.from, props.to, true)}
+        />
+        <ActionButton
+          name="cut-backward"
+          text="act.cut-one-way"
+          values={{ from: props.to, to: props.from }}
           disabled={cut() !== 'none'}
-          onClick={() => act('cut-link', props.to, props.from, true)}
-        >
-          {t('act.cut-one-way', { from: props.to, to: props.from })}
-        </button>
-        <button
-          type="button"
-          data-action="heal-link"
-          data-testid="heal-link"
+          onAct={() => act('cut-link', props.to, props.from, true)}
+        />
+        <ActionButton
+          name="heal-link"
+          text="act.heal-link"
           disabled={cut() === 'none'}
-          onClick={() => act('heal-link', props.from, props.to, false)}
-        >
-          {t('act.heal-link')}
-        </button>
+          onAct={() => act('heal-link', props.from, props.to, false)}
+        />
       </div>
       <Fields fields={[{ name: t('field.state'), value: linkText(cut(), props.from, props.to) }]} />
     </>

@@ -2,7 +2,8 @@
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
 import type { MessageView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
+import { ActionButton } from '../controls/ActionButton.js';
+import { known, t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { explanationKeyOf, nameKeyOf, sectionOf } from '../stage/message-look.js';
 import { type Field, Fields } from './Fields.js';
@@ -14,6 +15,7 @@ export function MessagePanel(props: {
   readonly session: Session;
   readonly message: MessageView;
 }): JSX.Element {
+  const isOnItsWay = () => !props.message.lost && props.session.view().messages.includes(props.message);
   return (
     <>
       <p class="inspect-name">{t(nameKeyOf(props.message.kind))}</p>
@@ -22,26 +24,19 @@ export function MessagePanel(props: {
         {(section) => <p class="small quiet">{t('explain.source', { section: section() })}</p>}
       </Show>
       <div class="row wrap">
-        <button
-          type="button"
-          data-action="drop"
-          data-testid="drop"
-          disabled={props.message.lost}
-          onClick={() => props.session.act({ kind: 'drop-message', message: props.message.id })}
-        >
-          {t('act.drop')}
-        </button>
-        <button
-          type="button"
-          data-action="delay"
-          data-testid="delay"
-          disabled={props.message.lost}
-          onClick={() =>
-            props.session.act({ kind: 'delay-message', message: props.message.id, ms: DELAY_MS })
-          }
-        >
-          {t('act.delay', { ms: DELAY_MS })}
-        </button>
+        <ActionButton
+          name="drop"
+          text="act.drop"
+          disabled={!isOnItsWay()}
+          onAct={() => props.session.act({ kind: 'drop-message', message: props.message.id })}
+        />
+        <ActionButton
+          name="delay"
+          text="act.delay"
+          values={{ ms: DELAY_MS }}
+          disabled={!isOnItsWay()}
+          onAct={() => props.session.act({ kind: 'delay-message', message: props.message.id, ms: DELAY_MS })}
+        />
       </div>
       <Fields fields={fieldsOf(props.message)} />
     </>
@@ -53,9 +48,10 @@ function fieldsOf(message: MessageView): Field[] {
     { name: t('field.from'), value: message.from },
     { name: t('field.to'), value: message.to },
     { name: t('field.term'), value: message.term || t('field.no-term') },
-    ...message.fields.map((field) => ({
-      name: field.name,
-      value: typeof field.value === 'boolean' ? t(field.value ? 'field.yes' : 'field.no') : field.value,
+    ...message.fields.map(({ name, value }) => ({
+      name: known(`wire.${name}`) ?? name,
+      value:
+        typeof value === 'boolean' ? t(value ? 'field.yes' : 'field.no') : (known(`word.${value}`) ?? value),
     })),
     { name: t('field.sent'), value: t('field.ms', { ms: Math.round(message.sentMs) }) },
     {

@@ -4,7 +4,7 @@ import { For, Show } from 'solid-js';
 import type { OperationView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
-import { operationText, stepText } from './operation-text.js';
+import { operationText, refusalText, resultText, stepText } from './operation-text.js';
 
 export function OperationPanel(props: {
   readonly session: Session;
@@ -15,28 +15,28 @@ export function OperationPanel(props: {
       <p class="inspect-name">{operationText(props.operation)}</p>
       <h3>{t('operation.path')}</h3>
       <ol class="path">
-        <For each={props.operation.steps}>
+        <For each={props.operation.steps} keyed={({ step }) => step}>
           {(step) => (
             <li
-              class={{ done: step.ms !== undefined }}
+              class={{ done: step().ms !== undefined }}
               data-testid="operation-step"
-              data-step={step.step}
-              data-done={String(step.ms !== undefined)}
+              data-step={step().step}
+              data-done={String(step().ms !== undefined)}
             >
               <svg class="path-tick" viewBox="0 0 12 12" aria-hidden="true">
                 <circle cx="6" cy="6" r="5" />
-                <Show when={step.ms !== undefined}>
+                <Show when={step().ms !== undefined}>
                   <path d="M3.5 6.2L5.3 8L8.6 4" />
                 </Show>
               </svg>
-              <span>{stepText(props.operation, step.step)}</span>
-              <Show when={step.event !== undefined} fallback={<span />}>
+              <span>{stepText(props.operation, step().step)}</span>
+              <Show when={step().event !== undefined} fallback={<span />}>
                 <button
                   type="button"
                   class="plain small quiet"
-                  onClick={() => props.session.seek(step.event!)}
+                  onClick={() => props.session.lookBack(step().event!)}
                 >
-                  +{Math.round(step.ms! - props.operation.calledMs)} ms
+                  +{t('field.ms', { ms: Math.round(step().ms! - props.operation.calledMs) })}
                 </button>
               </Show>
             </li>
@@ -45,14 +45,20 @@ export function OperationPanel(props: {
       </ol>
       <p>
         <span class="quiet">{t('operation.result')}: </span>
-        <strong>{props.operation.result || t(`operation.${props.operation.status}`)}</strong>
+        <strong>{resultText(props.operation)}</strong>
         <Show when={props.operation.revision > 0}>
-          <span class="quiet"> r{props.operation.revision}</span>
+          <span class="quiet"> · {t('log.revision', { revision: props.operation.revision })}</span>
         </Show>
         <Show when={props.operation.stale}>
           <strong class="stale-mark">{t('operation.stale')}</strong>
         </Show>
       </p>
+      <Show when={props.operation.status === 'refused'}>
+        <p data-testid="operation-refusal">{refusalText(props.operation)}</p>
+        <p>
+          <code>{props.operation.result}</code>
+        </p>
+      </Show>
     </>
   );
 }

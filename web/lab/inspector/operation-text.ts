@@ -15,6 +15,36 @@ export function operationText(operation: OperationView): string {
   return t(NAMES[operation.kind], { key: operation.key, value: operation.value });
 }
 
+/** The errors that a client of the Lab can get, by a part of their text, and their names in the Lab's texts. */
+const REFUSALS = [
+  ['unavailable', 'down'],
+  ['server stopped', 'down'],
+  ['timed out', 'timeout'],
+  ['deadline exceeded', 'timeout'],
+  ['no leader', 'no-leader'],
+  ['leader changed', 'leader-changed'],
+  ['has been compacted', 'compacted'],
+  ['for learner', 'learner'],
+] as const;
+
+const refusalOf = ({ result }: OperationView) =>
+  REFUSALS.find(([part]) => result.includes(part))?.[1] ?? 'other';
+
+/** The outcome in a few words. A value that was read stays as it is. */
+export function resultText(operation: OperationView): string {
+  const { status, kind, result, isAbsent } = operation;
+  if (status === 'refused') return t(`refusal.${refusalOf(operation)}`);
+  if (status !== 'answered') return t(`operation.${status}`);
+  if (isAbsent || (kind === 'delete' && result === '0')) return t('operation.absent');
+  if (kind === 'read' || kind === 'serializable-read') return result;
+  return t(result === 'differs' ? 'operation.differs' : 'client.ok');
+}
+
+/** What a refusal means for the client. */
+export function refusalText(operation: OperationView): string {
+  return t(`refusal.${refusalOf(operation)}-meaning`);
+}
+
 /** The explanation of a step, with the numbers that are known. */
 export function stepText(operation: OperationView, step: OperationStepName): string {
   const values = {

@@ -25,7 +25,7 @@ export function StoryPanel(props: { readonly session: Session }): JSX.Element {
               type="button"
               class="primary"
               data-testid="lesson-return"
-              onClick={() => void story().backToLesson()}
+              onClick={() => void story().resume()}
             >
               {t('lesson.return')}
             </button>

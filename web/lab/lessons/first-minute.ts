@@ -3,7 +3,12 @@
  * follows from the run.
  */
 import { type Accessor, createSignal, flush, type Setter } from 'solid-js';
-import { type LabScript, type LabView, labScript } from '../../../src/simulation/lab/index.js';
+import {
+  type LabAction,
+  type LabScript,
+  type LabView,
+  labScript,
+} from '../../../src/simulation/lab/index.js';
 import type { Session } from '../session/session.js';
 import { candidateOf, leaderOf } from './observe.js';
 
@@ -23,8 +28,7 @@ const SCRIPT: LabScript = {
 /** By then all members have stored the write, and the client has its answer. */
 const READY_MS = 1950;
 
-const SPEEDS: Readonly<Record<FirstMinutePhase, number>> = {
-  off: 0.2,
+const SPEEDS: Readonly<Record<Exclude<FirstMinutePhase, 'off'>, number>> = {
   steady: 0.12,
   silent: 0.6,
   voting: 0.08,
@@ -53,11 +57,17 @@ export class FirstMinute {
   /** The one thing to do. */
   async killLeader(): Promise<void> {
     const leader = leaderOf(this.#session.view());
-    if (leader === undefined || this.phase() === 'off') return;
-    this.#killed = leader.id;
+    if (leader !== undefined)
+      await this.#session.act({ kind: 'crash', member: leader.id, losesUnsynced: false });
+  }
+
+  /** Returns true if the action is the one that the first minute asks for. Its captions then go on. */
+  follows(action: LabAction | undefined): boolean {
+    const isCrash = this.phase() === 'steady' && action?.kind === 'crash';
+    if (!isCrash || action.member !== leaderOf(this.#session.view())?.id) return false;
+    this.#killed = action.member;
     this.#become('silent');
-    await this.#session.direct({ kind: 'crash', member: leader.id, losesUnsynced: false });
-    this.#session.play();
+    return true;
   }
 
   leave(): void {
@@ -77,7 +87,7 @@ export class FirstMinute {
     return false;
   }
 
-  #become(phase: FirstMinutePhase): void {
+  #become(phase: keyof typeof SPEEDS): void {
     this.#setPhase(phase);
     this.#session.setSpeed(SPEEDS[phase]);
     // The next event of the same frame reads both.

@@ -1,8 +1,8 @@
 /** The machine against the engine, with a port that plays at once instead of frame by frame. */
 import assert from 'node:assert/strict';
-import { LabRun, type LabScript, type LabView } from '../../../src/simulation/lab/index.js';
+import { LabRun, type LabScript, type LabView, type Place } from '../../../src/simulation/lab/index.js';
 import { test } from '../../../tests/support/fixtures/unhooked-test.js';
-import { neighbour, type Place, placeOf as placeIn, viewAtPlace } from '../session/places.js';
+import { neighbour, placeOf as placeIn, viewAtPlace } from '../session/places.js';
 import { COURSES, LESSON_IDS, placeOf } from './courses.js';
 import {
   type Bookmark,
@@ -185,5 +185,8 @@ test('a lesson chosen while another one is being prepared is the one that begins
   await Promise.all([first, second]);
   assert.equal(machine.state.lesson, 'election');
   assert.equal(machine.state.phase, 'ready');
-  assert.equal(player.view().event, 0);
+  assert.deepEqual(
+    player.view().members.map(({ lastIndex }) => lastIndex),
+    [5, 5, 5, 5, 5],
+  );
 });

@@ -3,8 +3,8 @@
  * free play. One press of a key goes one card on, whatever is going on; another one goes back to where the run stood
  * still before. It acts on the run through a port and waits for conditions of the view; it draws nothing.
  */
-import type { LabAction, LabScript, LabView } from '../../../src/simulation/lab/index.js';
-import type { Place } from '../session/places.js';
+import type { LabAction, LabScript, LabView, Place } from '../../../src/simulation/lab/index.js';
+import { isAtOrAfter } from '../session/places.js';
 import type { Card, Lesson, Notes } from './card.js';
 import { lessonAfter, placeOf } from './courses.js';
 
@@ -116,7 +116,7 @@ export class LessonMachine {
     await this.#port.load(bookmark);
     if (!this.#isLoading(lesson)) return;
     this.#become({ lesson, card: 0, phase: 'ready', notes });
-    this.#port.point(0, 0);
+    this.#point(this.#state);
     this.#trail = [{ place: this.#port.placeOf(this.#port.view()), state: this.#state }];
     this.#at = 0;
   }
@@ -176,9 +176,9 @@ export class LessonMachine {
     this.#startedMs = view.timeMs;
     this.#port.beginCard(this.#port.placeOf(view));
     this.#become({ lesson, card: index, phase: 'running', notes });
-    this.#port.point(card.look(notes), card.entry(notes));
+    this.#point(this.#state);
     for (const action of card.actions(view, notes)) await this.#port.act(action);
-    this.#resume(card);
+    if (this.#state.phase === 'running') this.#resume(card);
   }
 
   /** Past events are shown again as they were. */
@@ -188,8 +188,7 @@ export class LessonMachine {
     this.#port.beginCard(this.#trail[this.#at]!.place);
     this.#port.setSpeed(this.card!.speed);
     this.#port.setPauseWhen((view) => {
-      const { event, step } = this.#port.placeOf(view);
-      const isThere = event > place.event || (event === place.event && step >= place.step);
+      const isThere = isAtOrAfter(this.#port.placeOf(view), place);
       if (isThere) this.#arrive(state);
       return isThere;
     });
@@ -205,9 +204,10 @@ export class LessonMachine {
     this.#point(state);
   }
 
-  #point({ notes }: LessonState): void {
+  /** The opening question keeps the first card's entry in sight, because it may speak of it. */
+  #point({ phase, notes }: LessonState): void {
     const card = this.card!;
-    this.#port.point(card.look(notes), card.entry(notes));
+    this.#port.point(phase === 'ready' ? 0 : card.look(notes), card.entry(notes));
   }
 
   /** Another while for what did not happen in time. */
@@ -257,8 +257,7 @@ export class LessonMachine {
     this.#port.beginCard((this.#trail[this.#at - 1] ?? this.#trail[0]!).place);
     this.#port.showPlace(place);
     this.#become(state);
-    if (state.phase === 'explained') this.#point(state);
-    else this.#port.point(0, 0);
+    this.#point(state);
   }
 
   /** Plays on until the card has happened, or is overdue; it may have happened already. */

@@ -167,6 +167,7 @@ test('two leaders of different terms are there at once, and only the newer one c
 test('a course begins at any lesson with the event at which the lesson before it ended', async () => {
   for (const course of COURSES) {
     const walked = await LabRun.create(course.script);
+    await walked.runUntil({ event: (await rehearse(course, 0)).bookmark.event });
     let notes: Notes = {};
     for (const [index, lesson] of course.lessons.entries()) {
       const { bookmark, notes: told } = await rehearse(course, index);

@@ -55,7 +55,7 @@ export function valueIn(member: MemberView, key: string): string | undefined {
   return member.kv.find((pair) => pair.key === key)?.value;
 }
 
-/** True if the logs end alike and all members know it and have applied it. */
+/** True if the logs end alike and all members have stored and applied them. */
 export function agree(members: readonly MemberView[]): boolean {
   const [first] = members;
   if (first === undefined) return false;
@@ -64,6 +64,7 @@ export function agree(members: readonly MemberView[]): boolean {
     (member) =>
       member.lastIndex === first.lastIndex &&
       entryOf(member, member.lastIndex)?.term === lastTerm &&
+      member.durableIndex === first.lastIndex &&
       member.commit === first.lastIndex &&
       member.applied === first.lastIndex,
   );

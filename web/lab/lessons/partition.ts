@@ -68,7 +68,7 @@ const SIDES: readonly Card[] = [
     actions: (_, notes) => [{ kind: 'put', via: numberIn(notes, 'newLeader'), key: 'side', value: 'three' }],
     reached: (view, notes) => {
       const operation = numberIn(notes, 'operation');
-      return hasResponse(view, operation) ? { index: operationOf(view, operation)?.index ?? 0 } : null;
+      return hasResponse(view, operation) ? { kept: operationOf(view, operation)?.index ?? 0 } : null;
     },
     look: (notes) => numberIn(notes, 'newLeader'),
     entry: minorityIn,
@@ -132,6 +132,8 @@ const DOWN: readonly Card[] = [
     speed: 0.2,
     limitMs: 15_000,
     actions: (_, notes) => [{ kind: 'restart', member: numberIn(notes, 'returning') }],
+    // The read returns this entry's value, and the two crashed members still have it.
+    entry: (notes) => numberIn(notes, 'kept'),
     reached: (view, notes) => {
       const [put, read] = [operationOf(view, numberIn(notes, 'operation')), numberIn(notes, 'read')];
       if (put?.status !== 'answered' || !hasResponse(view, read)) return null;

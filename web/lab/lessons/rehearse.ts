@@ -30,6 +30,8 @@ export async function rehearse(
   index: number,
 ): Promise<{ readonly bookmark: Bookmark; readonly notes: Notes }> {
   const run = await LabRun.create(course.script);
+  // The first picture shows the members with the logs that they have just created.
+  await run.runUntil({ pauseWhen: ({ members }) => members.every(({ lastIndex }) => lastIndex > 0) });
   let notes: Notes = {};
   for (const lesson of course.lessons.slice(0, index)) {
     for (const card of lesson.cards) {

@@ -3,10 +3,10 @@
  * Meanwhile the stage has the page to itself; the laboratory with all its panels opens on demand. One for each session.
  */
 import { type Accessor, createSignal, type Setter } from 'solid-js';
-import type { RunEnd } from '../../../src/simulation/lab/index.js';
+import type { LabAction, RunEnd } from '../../../src/simulation/lab/index.js';
 import type { Scenario } from '../gallery/scenario.js';
-import { placeOf as placeIn } from '../session/places.js';
-import type { Session } from '../session/session.js';
+import { isAtOrAfter, placeOf as placeIn, viewAtPlace } from '../session/places.js';
+import { DEFAULT_SPEED, type Session } from '../session/session.js';
 import { placeOf } from './courses.js';
 import { FirstMinute } from './first-minute.js';
 import { LessonMachine, type LessonPort, type LessonState, NO_LESSON } from './lesson-machine.js';
@@ -71,12 +71,18 @@ export class Story {
   readonly setPace: Setter<number>;
   /** True while all panels are open. */
   readonly isLabOpen: Accessor<boolean>;
+  /** True once the reader has intervened, so that no caption describes the run any more. */
+  readonly isFree: Accessor<boolean>;
+  /** True while the run is the one that the page's address has asked for. */
+  readonly isLinked: Accessor<boolean>;
+  readonly setLinked: Setter<boolean>;
   readonly machine: LessonMachine;
   readonly firstMinute: FirstMinute;
   readonly #session: Session;
   readonly #setScenario: Setter<OpenScenario | null>;
   readonly #setShared: Setter<SharedRun | null>;
   readonly #setLabOpen: Setter<boolean>;
+  readonly #setFree: Setter<boolean>;
 
   constructor(session: Session) {
     this.#session = session;
@@ -87,10 +93,30 @@ export class Story {
     [this.notice, this.setNotice] = createSignal('');
     [this.pace, this.setPace] = createSignal(1);
     [this.isLabOpen, this.#setLabOpen] = createSignal(false);
+    [this.isFree, this.#setFree] = createSignal(false);
+    [this.isLinked, this.setLinked] = createSignal(false);
     this.machine = new LessonMachine(portOf(session, this.pace), (state) => setLesson(state));
     this.firstMinute = new FirstMinute(session);
-    // A reader who acts in a lesson plays freely; the lesson waits.
-    session.onReaderActs = () => this.machine.freePlay();
+    session.onReaderActs = (action) => this.#intervene(action);
+  }
+
+  /** The story waits, and time passes, so that the reader sees what the action does. */
+  #intervene(action: LabAction | undefined): void {
+    if (this.lesson().phase === 'loading' || this.firstMinute.follows(action)) return;
+    if (action !== undefined && this.#session.run().canAct) this.setLinked(false);
+    if (this.isFree() || this.isLabOpen()) return;
+    this.#setAside();
+    if (action === undefined) return;
+    this.#session.setSpeed(DEFAULT_SPEED);
+    this.#session.play();
+  }
+
+  #setAside(): void {
+    this.machine.freePlay();
+    this.firstMinute.leave();
+    this.#session.setPauseWhen(null);
+    this.#session.clearGuidance();
+    this.#setFree(true);
   }
 
   /** The page as it opens: a cluster at work. */
@@ -108,16 +134,18 @@ export class Story {
 
   /** All panels; a lesson waits meanwhile. */
   openLab(): void {
-    this.machine.freePlay();
-    this.firstMinute.leave();
-    this.#setShared(null);
-    this.#session.setPauseWhen(null);
+    this.#setAside();
     this.#setLabOpen(true);
   }
 
-  /** From free play back to the lesson. */
-  async backToLesson(): Promise<void> {
+  /** Returns from free play to the card of the lesson, or to the beginning of any other story. */
+  async resume(): Promise<void> {
+    const [open, shared] = [this.scenario(), this.shared()];
+    if (open !== null) return this.openScenario(open.scenario, open.broken);
+    if (shared !== null) return this.playShared(shared);
+    if (this.lesson().lesson === '') return this.openFirstMinute();
     this.#setLabOpen(false);
+    this.#setFree(false);
     await this.machine.back();
   }
 
@@ -131,6 +159,7 @@ export class Story {
     // Another one may have been opened meanwhile.
     if (this.scenario()?.scenario !== scenario) return;
     if (scenario.look !== 0) this.#session.select({ kind: 'member', id: scenario.look });
+    this.#session.pointAt(scenario.entry ?? 0);
     this.#session.setSpeed(scenario.speed);
     const stopsMs = [...(scenario.pausesMs ?? []), told.endMs];
     const expected: readonly string[] = told === scenario ? [] : (scenario.broken?.invariants ?? []);
@@ -146,31 +175,37 @@ export class Story {
 
   /** Plays a run that is there already, from an event to where it was shared. */
   playShared(run: Omit<SharedRun, 'ended'>): void {
+    const session = this.#session;
     this.#setLabOpen(false);
+    this.#setFree(false);
     this.#setShared({ ...run, ended: false });
-    this.#session.seek(run.fromEvent);
-    this.#session.setSpeed(SHARED_SPEED);
-    this.#session.setPauseWhen((view) => {
-      if (view.event < run.end.event) return false;
-      this.#setShared({ ...run, ended: true });
-      this.#session.setPauseWhen(null);
+    session.showBranch(1);
+    session.seek(run.fromEvent);
+    session.setSpeed(SHARED_SPEED);
+    const { event, step = Number.POSITIVE_INFINITY, timeMs, chapter, entry = 0 } = run.end;
+    const last = placeIn(session.run(), viewAtPlace(session.run(), { event, step }));
+    session.setPauseWhen((view) => {
+      if (!isAtOrAfter(placeIn(session.run(), view), last)) return false;
+      session.setPauseWhen(null);
+      void session.stopAt(last, timeMs).then(() => {
+        if (chapter !== undefined) session.beginChapter(chapter);
+        session.pointAt(entry);
+        this.#setShared({ ...run, ended: true });
+      });
       return true;
     });
-    this.#session.play();
+    session.play();
   }
 
   /** Tells nothing any more: another run is about to be shown. */
   leave(): void {
     this.machine.leave();
     this.firstMinute.leave();
-    this.closeScenario();
-    this.#setShared(null);
-    this.setNotice('');
-  }
-
-  closeScenario(): void {
-    this.#session.setPauseWhen(null);
     this.#setScenario(null);
+    this.#setShared(null);
+    this.#setFree(false);
+    this.setLinked(false);
+    this.setNotice('');
   }
 
   #end(): true {

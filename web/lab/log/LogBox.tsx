@@ -73,7 +73,7 @@ function BoxButton(props: {
   readonly column: Column;
 }): JSX.Element {
   const entry = () => props.box.entry;
-  const isSetup = () => props.column.to > props.column.from;
+  const isSetup = () => props.column.isSetup === true;
   const text = () =>
     isSetup()
       ? t('log.setup-box', { count: entry().index, member: props.member.id })
@@ -108,7 +108,7 @@ function BoxButton(props: {
         );
       }}
     >
-      {isSetup() ? entry().index : entryText(entry())}
+      {props.column.to > props.column.from ? entry().index : entryText(entry())}
       <Show when={props.box.durable}>
         <svg class="log-tick" viewBox="0 0 8 8" aria-hidden="true">
           <path d="M1 4.5L3 6.5L7 1.5" />

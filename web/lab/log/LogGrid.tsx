@@ -3,7 +3,7 @@
  * below a row are what the present leader knows of that member (match) and sends it next.
  */
 import type { JSX } from '@solidjs/web';
-import { createMemo, createSignal, For, onSettled, Show } from 'solid-js';
+import { createMemo, createSignal, For, Match, onSettled, Show, Switch } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import { holdsDurably } from '../lessons/observe.js';
@@ -21,20 +21,19 @@ import { LogBox } from './LogBox.js';
 const FRAME_LETTERS = 2.4;
 /** How wide a letter is; logs.css says the same. */
 const LETTER_EM = 0.66;
-const PAGE = 6;
 /** A narrower column shows only its index. */
 const NOTE_LETTERS_MIN = 8;
 
 const sameColumns = (a: readonly Column[], b: readonly Column[]): boolean =>
   a.length === b.length &&
-  a.every((each, i) => each.from === b[i]!.from && each.to === b[i]!.to && each.letters === b[i]!.letters);
+  a.every((each, i) =>
+    (['from', 'to', 'letters', 'isSetup'] as const).every((name) => each[name] === b[i]![name]),
+  );
 
 export function LogGrid(props: { readonly session: Session }): JSX.Element {
   let track!: HTMLDivElement;
   /** Of the place for boxes, in letters. */
   const [room, setRoom] = createSignal(40);
-  /** Columns behind the last one shown, if the reader went back; null follows the newest entry. */
-  const [pinned, setPinned] = createSignal<number | null>(null);
   onSettled(() => {
     const observer = new ResizeObserver(() => {
       const letter = Number.parseFloat(getComputedStyle(track).fontSize) * LETTER_EM;
@@ -47,18 +46,18 @@ export function LogGrid(props: { readonly session: Session }): JSX.Element {
   const standing = createMemo(() => members().filter((member) => member.state !== 'absent'));
   const all = createMemo(() => columnsOf(members()), { equals: sameColumns });
   const widthOf = ({ letters }: Column) => letters + FRAME_LETTERS;
-  const end = () => {
-    const entry = props.session.pointedEntry();
-    const followed = entry === 0 ? all().length : endShowing(all(), entry, room(), widthOf);
-    return Math.min(pinned() ?? followed, all().length);
-  };
+  const endFor = (entry: number) => (entry === 0 ? all().length : endShowing(all(), entry, room(), widthOf));
+  const end = () => endFor(props.session.pointedEntry());
   const columns = createMemo(() => fitting(all(), end(), room(), widthOf), { equals: sameColumns });
   const leader = createMemo(() => presentLeader(members()));
   const isAtStart = () => columns()[0]?.from === 1 || all().length === 0;
+  const isAtEnd = () => end() === all().length;
+  /** Shows the columns from one whose place differs by `by` from that of the first one shown. */
   const move = (by: number) => {
-    const next = Math.max(columns().length, end() + by);
-    setPinned(next >= all().length ? null : next);
+    const entry = all()[Math.max(0, end() - columns().length + by)]?.to ?? 0;
+    props.session.pointAt(endFor(entry) === all().length ? 0 : entry);
   };
+  const page = () => Math.max(1, columns().length - 1);
   return (
     <section class="logs" aria-label={t('log.label')} data-testid="logs">
       <div class="log-head">
@@ -70,9 +69,9 @@ export function LogGrid(props: { readonly session: Session }): JSX.Element {
         </div>
         <div class="log-moves">
           <span class="log-store">{t('log.store')}</span>
-          <Show when={!isAtStart() || pinned() !== null}>
-            <MoveButton text="log.earlier" sign="‹" disabled={isAtStart()} onMove={() => move(-PAGE)} />
-            <MoveButton text="log.later" sign="›" disabled={pinned() === null} onMove={() => move(PAGE)} />
+          <Show when={!isAtStart() || !isAtEnd()}>
+            <MoveButton text="log.earlier" sign="‹" disabled={isAtStart()} onMove={() => move(-page())} />
+            <MoveButton text="log.later" sign="›" disabled={isAtEnd()} onMove={() => move(page())} />
           </Show>
         </div>
       </div>
@@ -111,7 +110,7 @@ function ColumnHead(props: {
       class={['log-index', { noted: note() !== undefined }]}
       style={{ '--letters': props.column.letters }}
     >
-      {note() ?? (props.column.to > props.column.from ? t('log.setup') : props.column.to)}
+      {note() ?? (props.column.isSetup ? t('log.setup') : props.column.to)}
     </span>
   );
 }
@@ -127,11 +126,28 @@ function MoveButton(props: {
       type="button"
       class="plain"
       aria-label={t(props.text)}
-      disabled={props.disabled}
-      onClick={() => props.onMove()}
+      aria-disabled={props.disabled ? 'true' : undefined}
+      data-testid={props.text}
+      onClick={() => props.disabled || props.onMove()}
     >
       {props.sign}
     </button>
+  );
+}
+
+/** Says where the entries are if a row lacks some, so that it is not taken for a log that has lost them. */
+function RowNote(props: { readonly member: MemberView; readonly firstShown: number }): JSX.Element {
+  return (
+    <Switch>
+      <Match when={props.firstShown < props.member.firstIndex}>
+        <span class="log-note small quiet">{t('log.compacted', { index: props.member.firstIndex - 1 })}</span>
+      </Match>
+      <Match when={props.member.lastIndex > 0 && props.member.lastIndex < props.firstShown}>
+        <span class="log-note earlier small quiet">
+          {t('log.ends-earlier', { index: props.member.lastIndex })}
+        </span>
+      </Match>
+    </Switch>
   );
 }
 
@@ -144,7 +160,12 @@ function LogRow(props: {
   const progress = () => props.leader?.progress.find((one) => one.member === props.member.id);
   const isFollower = () => props.leader !== undefined && props.leader.id !== props.member.id;
   const readIndex = createMemo(() => shownRead(props.session)?.index);
-  const isDown = () => stateOf(props.member) === 'down';
+  const label = () => {
+    const { state } = props.member;
+    return t(
+      state === 'down' ? 'log.disk' : state === 'removed' ? 'state.removed' : `role.${roleOf(props.member)}`,
+    );
+  };
   return (
     <div
       class={[
@@ -164,7 +185,7 @@ function LogRow(props: {
       >
         <span class="visually-hidden">{t('log.member')}</span>
         <span class="log-member-name">{props.member.id}</span>
-        <span class="log-member-role">{isDown() ? t('log.disk') : t(`role.${roleOf(props.member)}`)}</span>
+        <span class="log-member-role">{label()}</span>
       </button>
       <div class="log-boxes">
         <For each={props.columns} keyed={false}>
@@ -180,11 +201,7 @@ function LogRow(props: {
             />
           )}
         </For>
-        <Show when={props.member.firstIndex > 1 && (props.columns[0]?.from ?? 1) < props.member.firstIndex}>
-          <span class="log-compacted small quiet">
-            {t('log.compacted', { index: props.member.firstIndex - 1 })}
-          </span>
-        </Show>
+        <RowNote member={props.member} firstShown={props.columns[0]?.from ?? 1} />
       </div>
       <KeyStrip
         member={props.member}

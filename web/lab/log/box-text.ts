@@ -1,13 +1,7 @@
 /** A box of the log grid in words, for tooltips and screen readers. */
-import type { EntryView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Box } from './box.js';
-import { publisherOf } from './columns.js';
-
-function summaryOf(entry: EntryView): string {
-  if (entry.kind === 'publish') return t('kind.publish', { member: publisherOf(entry) });
-  return entry.kind === 'empty' ? t('kind.no-op') : entry.summary;
-}
+import { summaryOf } from './columns.js';
 
 export function boxText(member: number, box: Box): string {
   const { entry } = box;

@@ -3,7 +3,7 @@
  * the cluster up (its members, their addresses) is one small column in front: a story begins with the first write.
  */
 import type { EntryView, MemberView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
+import { known, t } from '../i18n/index.js';
 import { entryAt } from './box.js';
 
 export interface Column {
@@ -12,6 +12,8 @@ export interface Column {
   readonly to: number;
   /** In letters. */
   readonly letters: number;
+  /** True for the column of the beginning, unless a snapshot may have replaced writes in it. */
+  readonly isSetup?: boolean;
 }
 
 /**
@@ -26,8 +28,19 @@ export function isWrite({ kind }: EntryView): boolean {
   return kind === 'put' || kind === 'delete' || kind === 'txn' || kind === 'compact';
 }
 
+/** An entry in the reader's language. Keys and values stay as they are. */
+export function summaryOf(entry: EntryView): string {
+  const { kind, summary } = entry;
+  if (kind === 'put') return summary;
+  if (kind === 'publish') return t('kind.publish', { member: publisherOf(entry) });
+  if (kind === 'empty') return t('kind.no-op');
+  if (kind === 'other') return t('log.setup');
+  const words = kind === 'conf-change' ? /leave joint|\b[a-z]+\b/g : /^\w+/;
+  return summary.replace(words, (word) => known(`word.${word}`) ?? word);
+}
+
 /** The number of the member that announces its address in a `publish` entry. */
-export function publisherOf({ summary }: EntryView): string {
+function publisherOf({ summary }: EntryView): string {
   return /\d+$/.exec(summary)?.[0] ?? '';
 }
 
@@ -38,7 +51,7 @@ export function entryText(entry: EntryView): string {
   if (entry.kind === 'conf-change') return t('log.members');
   if (entry.kind === 'publish') return t('log.started', { member: publisherOf(entry) });
   if (!isWrite(entry)) return t('log.setup');
-  const { summary } = entry;
+  const summary = summaryOf(entry);
   return summary.length <= LETTERS_MAX ? summary : `${summary.slice(0, LETTERS_MAX - 1)}…`;
 }
 
@@ -70,7 +83,8 @@ export function columnsOf(members: readonly MemberView[]): readonly Column[] {
   const last = members.reduce((most, member) => Math.max(most, member.lastIndex), 0);
   if (last === 0) return [];
   const setup = setupLength(members, last);
-  const columns: Column[] = setup === 0 ? [] : [{ from: 1, to: setup, letters: LETTERS_SMALL }];
+  const isSetup = members.some((member) => entryAt(member, 1) !== undefined);
+  const columns: Column[] = setup === 0 ? [] : [{ from: 1, to: setup, letters: LETTERS_SMALL, isSetup }];
   for (let index = setup + 1; index <= last; index++) {
     const letters = members.reduce((most, member) => {
       const entry = entryAt(member, index);

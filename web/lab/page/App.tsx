@@ -7,6 +7,7 @@ import { createEffect, createSignal, Match, onSettled, Show, Switch } from 'soli
 import { CaptionBar } from '../caption/CaptionBar.js';
 import { MorePanel } from '../caption/MorePanel.js';
 import { ActBar } from '../controls/ActBar.js';
+import { holdDuringPresses } from '../controls/hold.js';
 import { followKeys } from '../controls/keyboard.js';
 import { GalleryDialog } from '../gallery/GalleryDialog.js';
 import { language, t } from '../i18n/index.js';
@@ -29,9 +30,8 @@ import { NewDialog } from './NewDialog.js';
 import { Notices } from './Notices.js';
 import { type Sheet, TopBar } from './TopBar.js';
 
-/** Below this height the lanes of time wait folded. */
-const NARROW = 860;
-const LOW = 800;
+/** The lanes of time are open on a high screen, and on a phone, where they are a sheet. */
+const HAS_ROOM_FOR_TIME = '(min-height: 860px), (max-width: 860px), (max-height: 500px)';
 
 export function App(props: { readonly session: Session; readonly isEmbedded: boolean }): JSX.Element {
   const { session } = props;
@@ -40,16 +40,12 @@ export function App(props: { readonly session: Session; readonly isEmbedded: boo
   const [drawer, setDrawer] = createSignal<Drawer>(null);
   const [isMoreOpen, setMoreOpen] = createSignal(false);
   // On a low screen the stage comes first.
-  const [isTimeOpen, setTimeOpen] = createSignal(innerWidth <= NARROW || innerHeight >= LOW);
+  const [isTimeOpen, setTimeOpen] = createSignal(matchMedia(HAS_ROOM_FOR_TIME).matches);
   const isLab = () => story.isLabOpen() && !props.isEmbedded;
   onSettled(() => followKeys(session, () => setSheet('help')));
+  onSettled(() => holdDuringPresses(session));
   keepAddress(story);
   followLanguage();
-  const open = (chosen: Sheet): void => {
-    // A link is made of the moment that is shown.
-    if (chosen === 'share') session.pause();
-    setSheet(chosen);
-  };
   const look = () => (isLab() ? setDrawer('inspector') : props.isEmbedded || setMoreOpen(true));
   return (
     <div
@@ -66,7 +62,7 @@ export function App(props: { readonly session: Session; readonly isEmbedded: boo
       data-drawer={drawer() ?? 'none'}
     >
       <Show when={!props.isEmbedded}>
-        <TopBar session={session} onOpen={open} />
+        <TopBar session={session} onOpen={setSheet} />
       </Show>
       <Show when={isLab()}>
         <aside class="story-place" aria-label={t('page.story')}>
@@ -146,14 +142,11 @@ function StagePlace(props: {
   readonly onLook: () => void;
 }): JSX.Element {
   const { session } = props;
+  const look = ({ target }: Event) => {
+    if (target instanceof Element && target.closest(LOOKED_AT) !== null) props.onLook();
+  };
   return (
-    // biome-ignore lint/a11y/useKeyWithClickEvents: it only follows the clicks on the controls inside.
-    <main
-      class="stage-place"
-      onClick={(event) => {
-        if (event.target instanceof Element && event.target.closest(LOOKED_AT) !== null) props.onLook();
-      }}
-    >
+    <main class="stage-place" onClick={look} onKeyDown={(event) => event.key === 'Enter' && look(event)}>
       <Notices session={session} isLab={props.isLab} />
       <Stage session={session} hasLogs={props.isEmbedded} />
       <Show when={props.isLab && session.run().canAct}>

@@ -1,6 +1,6 @@
 /** A cluster from a seed: how many members, with which options, and which rules are switched off. */
 import type { JSX } from '@solidjs/web';
-import { For, untrack } from 'solid-js';
+import { createSignal, For, Show, untrack } from 'solid-js';
 import {
   DEFAULT_LAB_OPTIONS,
   type LabOptions,
@@ -22,19 +22,15 @@ const SWITCH_TEXTS: Readonly<Record<(typeof SWITCHES)[number], TextKey>> = {
   leaseReads: 'new.lease-reads',
 };
 /** Name, text, least and greatest value. */
-const NUMBERS: readonly (readonly [
-  'heartbeatMs' | 'electionMs' | 'messageMs' | 'messageJitterMs' | 'diskMs',
-  TextKey,
-  number,
-  number,
-])[] = [
+const NUMBERS = [
+  ['seed', 'new.seed', 0, 2 ** 32 - 1],
   ['heartbeatMs', 'new.heartbeat', 10, 5_000],
   ['electionMs', 'new.election', 100, 60_000],
-  ['messageMs', 'new.delay', 0, 1_000],
+  ['messageMs', 'new.delay', 1, 1_000],
   ['messageJitterMs', 'new.jitter', 0, 1_000],
   ['diskMs', 'new.disk', 0, 1_000],
-];
-const SEED_MAX = 2 ** 32;
+  ['loss', 'new.loss', 0, 90],
+] as const;
 const SIZE_USUAL = 5;
 
 export function NewDialog(props: { readonly session: Session; readonly onClose: () => void }): JSX.Element {
@@ -43,15 +39,23 @@ export function NewDialog(props: { readonly session: Session; readonly onClose: 
   const current = untrack(() =>
     session.run().canAct ? session.script() : labScript(session.origin().seed, SIZE_USUAL),
   );
+  const values = {
+    ...current.options,
+    seed: current.seed + 1,
+    loss: Math.round(current.options.lossChance * 100),
+  };
+  const [problem, setProblem] = createSignal('');
   const start = (event: SubmitEvent & { readonly currentTarget: HTMLFormElement }) => {
     event.preventDefault();
+    const form = new FormData(event.currentTarget);
+    if (setProblem(problemOf(form)) !== '') return;
     storyOf(props.session).leave();
-    props.session.load(scriptOf(new FormData(event.currentTarget)), { play: true });
+    props.session.load(scriptOf(form), { play: true });
     props.onClose();
   };
   return (
     <Dialog title={t('new.title')} testId="new-cluster" onClose={props.onClose}>
-      <form class="form" onSubmit={start}>
+      <form class="form" novalidate onSubmit={start}>
         <label>
           {t('new.size')}
           <select name="size">
@@ -64,26 +68,17 @@ export function NewDialog(props: { readonly session: Session; readonly onClose: 
             </For>
           </select>
         </label>
-        <NumberField name="seed" text="new.seed" least={0} greatest={SEED_MAX - 1} value={current.seed + 1} />
         <For each={NUMBERS}>
           {([name, text, least, greatest]) => (
-            <NumberField
-              name={name}
-              text={text}
-              least={least}
-              greatest={greatest}
-              value={current.options[name]}
-            />
+            <NumberField name={name} text={text} least={least} greatest={greatest} value={values[name]} />
           )}
         </For>
-        <NumberField
-          name="loss"
-          text="new.loss"
-          least={0}
-          greatest={90}
-          value={Math.round(current.options.lossChance * 100)}
-        />
         <Switches options={current.options} />
+        <Show when={problem() !== ''}>
+          <p class="form-wide form-problem" role="alert" data-testid="new-problem">
+            {problem()}
+          </p>
+        </Show>
         <div class="form-wide row form-end">
           <button type="button" onClick={() => props.onClose()}>
             {t('new.cancel')}
@@ -97,6 +92,18 @@ export function NewDialog(props: { readonly session: Session; readonly onClose: 
   );
 }
 
+/** Returns what is wrong with the form, or an empty text. The browser would say it in its own language. */
+function problemOf(form: FormData): string {
+  const number = (name: string) => Number(form.get(name) || Number.NaN);
+  for (const [name, text, least, greatest] of NUMBERS) {
+    const value = number(name);
+    if (!(Number.isInteger(value) && value >= least && value <= greatest))
+      return t('new.out-of-range', { name: t(text), least, greatest });
+  }
+  if (number('electionMs') < 2 * number('heartbeatMs')) return t('new.short-election');
+  return form.has('leaseReads') && !form.has('checkQuorum') ? t('new.lease-needs-check') : '';
+}
+
 /** The values of the form. */
 function scriptOf(form: FormData): LabScript {
   const number = (name: string) => Number(form.get(name));
@@ -105,8 +112,7 @@ function scriptOf(form: FormData): LabScript {
     preVote: form.has('preVote'),
     checkQuorum: form.has('checkQuorum'),
     failover: form.has('failover'),
-    // A lease rests on the check of the quorum.
-    leaseReads: form.has('leaseReads') && form.has('checkQuorum'),
+    leaseReads: form.has('leaseReads'),
     heartbeatMs: number('heartbeatMs'),
     electionMs: number('electionMs'),
     messageMs: number('messageMs'),

@@ -1,6 +1,6 @@
 /** Notices above the stage: a broken rule, a refused action, a link that cannot be opened, work under way. */
 import type { JSX } from '@solidjs/web';
-import { Show } from 'solid-js';
+import { onSettled, Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';
@@ -34,5 +34,15 @@ export function Notices(props: { readonly session: Session; readonly isLab: bool
         <output class="past-note small">{t('page.working')}</output>
       </Show>
     </div>
+  );
+}
+
+/** Takes the place of a page that could not be drawn, and would otherwise stand still without a word. */
+export function Failure(props: { readonly error: unknown }): JSX.Element {
+  onSettled(() => reportError(props.error));
+  return (
+    <p class="refusal" role="alert">
+      {t('page.failed')}
+    </p>
   );
 }

@@ -1,17 +1,18 @@
 /** Red across the stage once a rule is broken: the rule, the members, the lost write, and a way to the event before. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import type { EntryView, LabView, ViolationView } from '../../../src/simulation/lab/index.js';
+import type { LabView, ViolationView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
+import { operationText } from '../inspector/operation-text.js';
 import { entryAt } from '../log/box.js';
-import { isWrite } from '../log/columns.js';
+import { isWrite, summaryOf } from '../log/columns.js';
 import type { Session } from '../session/session.js';
 
 /** The one violation that is shown: the first that concerns a client's write, else the first one. */
 export interface Broken {
   readonly violation: ViolationView;
   /** The write that was lost or overwritten; undefined: the violation concerns none. */
-  readonly write: EntryView | undefined;
+  readonly write: string | undefined;
 }
 
 export function brokenIn(view: LabView): Broken | undefined {
@@ -19,12 +20,15 @@ export function brokenIn(view: LabView): Broken | undefined {
   return all.find(({ write }) => write !== undefined) ?? all[0];
 }
 
-/** The client's write at the violation's index; with one lost it is on some members only. */
-function writeOf({ members }: LabView, { index }: ViolationView): EntryView | undefined {
+/** The client's write at the violation's index. If every member has lost it, only its client knows it. */
+function writeOf({ members, operations }: LabView, { index }: ViolationView): string | undefined {
   if (index === 0) return undefined;
-  return members
+  const entry = members
     .map((member) => entryAt(member, index))
-    .find((entry) => entry !== undefined && isWrite(entry));
+    .find((each) => each !== undefined && isWrite(each));
+  if (entry !== undefined) return summaryOf(entry);
+  const operation = operations.find((each) => each.index === index && each.status === 'answered');
+  return operation && operationText(operation);
 }
 
 export function ViolationBar(props: { readonly session: Session }): JSX.Element {
@@ -32,7 +36,7 @@ export function ViolationBar(props: { readonly session: Session }): JSX.Element 
   const where = ({ violation, write }: Broken): string =>
     [
       violation.members.map((id) => t('violation.member', { id })).join(', '),
-      write === undefined ? '' : t('violation.entry', { index: write.index, write: write.summary }),
+      write === undefined ? '' : t('violation.entry', { index: violation.index, write }),
     ]
       .filter((part) => part !== '')
       .join(' · ');
@@ -44,7 +48,7 @@ export function ViolationBar(props: { readonly session: Session }): JSX.Element 
           role="alert"
           data-testid="violation"
           data-invariant={shown().violation.invariant}
-          data-write={shown().write?.summary ?? ''}
+          data-write={shown().write ?? ''}
         >
           <div>
             <strong>{t('violation.title', { name: t(`invariant.${shown().violation.invariant}`) })}</strong>
@@ -54,10 +58,7 @@ export function ViolationBar(props: { readonly session: Session }): JSX.Element 
             type="button"
             data-action="jump-to-violation"
             data-testid="jump-to-violation"
-            onClick={() => {
-              props.session.pause();
-              props.session.seek(shown().violation.event - 1);
-            }}
+            onClick={() => props.session.lookBack(shown().violation.event - 1)}
           >
             {t('violation.jump')}
           </button>

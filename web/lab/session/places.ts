@@ -1,11 +1,5 @@
 /** The views of an event: the moments on the way, if it has any, and its own view at last. */
-import type { LabView, ViewableRun } from '../../../src/simulation/lab/index.js';
-
-/** An event, and which of its views; the last one is the event's own. */
-export interface Place {
-  readonly event: number;
-  readonly step: number;
-}
+import type { LabView, Place, ViewableRun } from '../../../src/simulation/lab/index.js';
 
 export function viewsOf(run: ViewableRun, event: number): readonly LabView[] {
   const moments = run.momentsOf(event);
@@ -16,6 +10,10 @@ export function viewsOf(run: ViewableRun, event: number): readonly LabView[] {
 export function placeOf(run: ViewableRun, view: LabView): Place {
   const step = viewsOf(run, view.event).indexOf(view);
   return { event: view.event, step: Math.max(0, step) };
+}
+
+export function isAtOrAfter(place: Place, other: Place): boolean {
+  return place.event > other.event || (place.event === other.event && place.step >= other.step);
 }
 
 /** The view at a place; the nearest there is, if the run has forgotten it. */

@@ -38,6 +38,8 @@ export class Player {
   #frameWanted = false;
   /** Real time until which a step is held. */
   #heldUntil = 0;
+  /** No time passes while there is a hold, although the run is playing. */
+  readonly #holds = new Set<symbol>();
 
   constructor(port: PlayerPort) {
     this.#port = port;
@@ -46,6 +48,13 @@ export class Player {
   /** Asked after every step while playing, also of several in one frame; true stops right there. */
   set pauseWhen(pauseWhen: PauseWhen | null) {
     this.#pauseWhen = pauseWhen;
+  }
+
+  /** Returns the function that ends the hold. */
+  hold(): () => void {
+    const hold = Symbol();
+    this.#holds.add(hold);
+    return () => void this.#holds.delete(hold);
   }
 
   start(): void {
@@ -76,7 +85,7 @@ export class Player {
       this.#lastFrame = time;
       port
         .exclusively(async () => {
-          if (port.playing()) await this.#advance(passed * port.speed());
+          if (port.playing() && this.#holds.size === 0) await this.#advance(passed * port.speed());
         })
         .then(() => {
           if (port.playing()) this.#wantFrame();

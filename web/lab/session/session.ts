@@ -11,16 +11,19 @@
  */
 import { type Accessor, createSignal, flush, type Setter } from 'solid-js';
 import {
+  ACTIONS_MAX,
   type LabAction,
   LabRun,
   type LabScript,
   type LabView,
   type MutantName,
+  type Place,
   SimRun,
   type SimRunOptions,
   type ViewableRun,
 } from '../../../src/simulation/lab/index.js';
-import { neighbour, type Place, placeOf, viewAtPlace } from './places.js';
+import { t } from '../i18n/index.js';
+import { neighbour, placeOf, viewAtPlace } from './places.js';
 import { type PauseWhen, Player } from './player.js';
 import type { Selection } from './selection.js';
 
@@ -48,7 +51,7 @@ export interface LoadOptions {
 }
 
 export const SPEEDS: readonly number[] = [0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20];
-const DEFAULT_SPEED = 0.2;
+export const DEFAULT_SPEED = 0.2;
 /** Summaries of a whole history are not drawn anew at every frame. */
 const GROWN_EVERY_MS = 100;
 /** A long replay works so long before the page is drawn. */
@@ -71,7 +74,7 @@ export class Session {
   readonly error: Accessor<string>;
   /** A fork or a load is under way. */
   readonly busy: Accessor<boolean>;
-  /** Changes some times a second while the run grows, for readers of its history. */
+  /** Changes a few times a second while the run plays, for readers of its history. */
   readonly grown: Accessor<number>;
 
   readonly #setRun: Setter<ViewableRun>;
@@ -96,8 +99,8 @@ export class Session {
   readonly #player: Player;
   #queue: Promise<void> = Promise.resolve();
   #grownAt = 0;
-  /** Called before the reader does something to the cluster, not before a lesson does. */
-  onReaderActs: () => void = () => {};
+  /** Called before the reader, and not a lesson, acts on the cluster. Without an action, the reader looks back. */
+  onReaderActs: (action?: LabAction) => void = () => {};
 
   private constructor(run: LabRun) {
     [this.run, this.#setRun] = createSignal<ViewableRun>(run);
@@ -142,7 +145,7 @@ export class Session {
 
   #scripted(): LabRun {
     const run = this.run();
-    if (!(run instanceof LabRun)) throw new Error('a replayed simulation goes on as it went');
+    if (!(run instanceof LabRun)) throw new Error(t('act.replayed'));
     return run;
   }
 
@@ -182,8 +185,13 @@ export class Session {
 
   pause(): void {
     this.#setPlaying(false);
-    this.#setGrown(this.run().eventCount);
+    this.#setGrown((count) => count + 1);
     flush();
+  }
+
+  /** Stops time until the returned function is called, without changing whether the run is playing. */
+  hold(): () => void {
+    return this.#player.hold();
   }
 
   togglePlaying(): void {
@@ -230,16 +238,27 @@ export class Session {
   #begin(run: ViewableRun, origin: Origin, now: number): void {
     this.#setOrigin(origin);
     this.#setBranches([{ number: 1, run, fromEvent: 0 }]);
+    this.#setError('');
+    this.#showAnew(run, now);
+  }
+
+  /** Entries, messages and requests have other numbers in another run. */
+  #showAnew(run: ViewableRun, now: number): void {
     this.#setSelection(null);
+    this.clearGuidance();
+    this.#show(run.view(), now, run);
+  }
+
+  /** Stops pointing at members and entries, and hiding earlier responses. */
+  clearGuidance(): void {
     this.#setHighlit([]);
     this.#setChapter(null);
     this.pointAt(0);
-    this.#show(run.view(), now, run);
   }
 
   /** Acts on the cluster at the time shown. In the past that begins a branch. */
   act(action: LabAction): Promise<void> {
-    this.onReaderActs();
+    this.onReaderActs(action);
     return this.direct(action);
   }
 
@@ -247,6 +266,9 @@ export class Session {
   direct(action: LabAction): Promise<void> {
     return this.#exclusively(async () => {
       let run = this.#scripted();
+      if (run.script().actions.length >= ACTIONS_MAX)
+        throw new Error(t('act.too-many', { count: ACTIONS_MAX }));
+      this.#setError('');
       const { event } = this.view();
       if (event < run.eventCount) {
         this.#setBusy(true);
@@ -287,6 +309,13 @@ export class Session {
     this.#show(view, view.timeMs);
   }
 
+  /** Pauses at an earlier event, because the reader wants to look at it. */
+  lookBack(event: number): void {
+    this.onReaderActs();
+    this.pause();
+    this.seek(event);
+  }
+
   /** Where the run is shown, to come back to. */
   place(): Place {
     return placeOf(this.run(), this.view());
@@ -300,6 +329,15 @@ export class Session {
   showPlace(place: Place): void {
     const view = viewAtPlace(this.run(), place);
     this.#show(view, view.timeMs);
+  }
+
+  /** Pauses at a place, and at a time between it and the next event. The present frame ends first. */
+  stopAt(place: Place, ms: number): Promise<void> {
+    this.pause();
+    return this.#exclusively(async () => {
+      const view = viewAtPlace(this.run(), place);
+      this.#show(view, Math.max(view.timeMs, ms));
+    });
   }
 
   /** Shows what was at a time. */
@@ -333,8 +371,7 @@ export class Session {
 
   showBranch(number: number): void {
     const branch = this.branches().find((candidate) => candidate.number === number);
-    if (branch === undefined) return;
-    this.#show(branch.run.view(), branch.run.view().timeMs, branch.run);
+    if (branch !== undefined) this.#showAnew(branch.run, branch.run.view().timeMs);
   }
 
   #addBranch(run: ViewableRun, fromEvent: number): void {
@@ -350,7 +387,7 @@ export class Session {
     const time = performance.now();
     if (!this.playing() || time - this.#grownAt > GROWN_EVERY_MS) {
       this.#grownAt = time;
-      this.#setGrown(run.eventCount);
+      this.#setGrown((count) => count + 1);
     }
     flush();
   }
@@ -359,7 +396,6 @@ export class Session {
   #exclusively(work: () => Promise<void>): Promise<void> {
     this.#queue = this.#queue.then(async () => {
       try {
-        this.#setError('');
         await work();
       } catch (error) {
         this.#setError(error instanceof Error ? error.message : String(error));

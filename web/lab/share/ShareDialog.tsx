@@ -1,6 +1,6 @@
 /** Things to take away: a link with a title that plays from a chosen moment, code for another page, and a video. */
 import type { JSX } from '@solidjs/web';
-import { createMemo, createSignal, For, Show, untrack } from 'solid-js';
+import { createMemo, createSignal, For, onSettled, Show, untrack } from 'solid-js';
 import { type LabMark, TITLE_CHARS_MAX } from '../../../src/simulation/lab/index.js';
 import { Dialog } from '../../kit/Dialog.js';
 import { t } from '../i18n/index.js';
@@ -17,8 +17,11 @@ const USUAL_MS = 2000;
 
 export function ShareDialog(props: { readonly session: Session; readonly onClose: () => void }): JSX.Element {
   const { session } = props;
-  const told = untrack(() => toldFragment(storyOf(session)));
-  const [what, setWhat] = createSignal<Shared>(told === '' ? 'run' : 'told');
+  const story = storyOf(session);
+  // A link is made of the picture that is shown, so time waits until the dialog closes.
+  onSettled(() => session.hold());
+  const told = untrack(() => toldFragment(story));
+  const [what, setWhat] = createSignal<Shared>(told === '' || untrack(story.isFree) ? 'run' : 'told');
   const [title, setTitle] = createSignal('');
   const usual = untrack(() => session.run().eventAt(Math.max(0, session.view().timeMs - USUAL_MS)));
   const [fromEvent, setFromEvent] = createSignal(usual);
@@ -35,8 +38,12 @@ export function ShareDialog(props: { readonly session: Session; readonly onClose
               data-testid="share-what"
               onChange={(event) => setWhat(event.currentTarget.value as Shared)}
             >
-              <option value="told">{t('share.told')}</option>
-              <option value="run">{t('share.run')}</option>
+              <option value="told" selected={what() === 'told'}>
+                {t('share.told')}
+              </option>
+              <option value="run" selected={what() === 'run'}>
+                {t('share.run')}
+              </option>
             </select>
           </label>
         </Show>
@@ -64,23 +71,29 @@ export function ShareDialog(props: { readonly session: Session; readonly onClose
             {t('share.unframed')}
           </p>
         </Show>
-        <Show when={canRecord()}>
-          <div class="share-video">
-            <button
-              type="button"
-              data-testid="record"
-              onClick={() => {
-                props.onClose();
-                startRecording();
-              }}
-            >
-              {t('record.start')}
-            </button>
-            <span class="quiet small">{t('record.text')}</span>
-          </div>
-        </Show>
+        <Video onClose={props.onClose} />
       </div>
     </Dialog>
+  );
+}
+
+function Video(props: { readonly onClose: () => void }): JSX.Element {
+  return (
+    <Show when={canRecord()}>
+      <div class="share-video">
+        <button
+          type="button"
+          data-testid="record"
+          onClick={() => {
+            props.onClose();
+            startRecording();
+          }}
+        >
+          {t('record.start')}
+        </button>
+        <span class="quiet small">{t('record.text')}</span>
+      </div>
+    </Show>
   );
 }
 

@@ -3,6 +3,7 @@ import { createEffect, createMemo } from 'solid-js';
 import { encodeScript } from '../../../src/simulation/lab/index.js';
 import { language } from '../i18n/index.js';
 import type { Story } from '../lessons/story.js';
+import { placeOf } from '../session/places.js';
 import type { Session } from '../session/session.js';
 
 /** `told`: the step or the scenario from its beginning; `run`: what is on the stage, from a moment to this one. */
@@ -19,29 +20,41 @@ export function toldFragment(story: Story): string {
   return lesson === '' ? '' : `lesson=${lesson}`;
 }
 
-/** Keeps the open step or scenario in the page's address, so that a reload or a copied address returns to it. */
+/**
+ * Keeps the open step or scenario in the page's address, so that a reload or a copied address returns to it. A link leaves the
+ * address once the page shows another run.
+ */
 export function keepAddress(story: Story): void {
-  const told = createMemo(() => toldFragment(story));
-  createEffect(told, (fragment, before = '') => {
-    // The reader may have entered another address, which is being opened.
-    if (fragment === '' && (before === '' || location.hash !== `#${before}`)) return;
+  const wanted = createMemo(() => toldFragment(story) || (story.isLinked() ? undefined : ''));
+  const follow = (fragment: string | undefined): void => {
+    if (fragment === undefined) return;
     const address = new URL(location.href);
     address.hash = fragment;
-    // It would take precedence over the fragment.
     if (address.searchParams.has('what-if')) address.searchParams.delete('what-if');
     history.replaceState(null, '', address);
-  });
+  };
+  createEffect(wanted, follow, { defer: true });
 }
 
+/** The fields of a link to a seed of the simulator, without the event that may follow them. */
+const SIM_FIELDS = 9;
+
 export function runFragment(session: Session, fromEvent: number, title: string): string {
-  const { event, hash, timeMs } = session.view();
+  const run = session.run();
+  const { event, hash } = session.view();
   // A simulation is a link already, and no script.
-  if (!session.run().canAct) return location.hash.slice(1);
-  const from = session.run().viewAt(Math.max(session.run().firstEvent, Math.min(fromEvent, event)));
+  if (!run.canAct) {
+    const fields = location.hash.slice(1).split(',');
+    return [...Array.from({ length: SIM_FIELDS }, (_, i) => fields[i]), event].join();
+  }
+  const from = run.viewAt(Math.max(run.firstEvent, Math.min(fromEvent, event)));
+  const chapter = session.chapter();
   return encodeScript(session.script(), {
-    event,
+    ...session.place(),
     hash,
-    timeMs,
+    timeMs: session.now(),
+    ...(chapter !== null && { chapter: placeOf(run, chapter) }),
+    entry: session.pointedEntry(),
     fromEvent: from.event,
     fromMs: from.timeMs,
     title,

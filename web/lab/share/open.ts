@@ -3,6 +3,7 @@ import {
   decodeFragment,
   type LabLink,
   LinkError,
+  NewerLinkError,
   OutdatedLinkError,
 } from '../../../src/simulation/lab/index.js';
 import { SCENARIOS } from '../gallery/scenarios.js';
@@ -19,25 +20,31 @@ const NAMED = /^(gallery|lesson)=([A-Za-z0-9]+)(!?)$/;
 export async function openFragment(session: Session, hash: string): Promise<boolean> {
   const fragment = hash.startsWith('#') ? hash.slice(1) : hash;
   if (fragment === '') return false;
-  const story = storyOf(session);
+  storyOf(session).setLinked(true);
   const named = NAMED.exec(fragment);
   if (named !== null) return openNamed(session, named[1]!, named[2]!, named[3] === '!');
   try {
     await openRun(session, decodeFragment(fragment));
   } catch (error) {
     if (!(error instanceof LinkError)) throw error;
-    const isOutdated = error instanceof OutdatedLinkError;
-    story.setNotice(isOutdated ? t('share.outdated') : t('share.damaged', { reason: error.message }));
+    storyOf(session).setNotice(refusalOf(error));
   }
   return true;
+}
+
+function refusalOf(error: LinkError): string {
+  if (error instanceof OutdatedLinkError) return t('share.outdated');
+  return t(error instanceof NewerLinkError ? 'share.newer' : 'share.damaged');
 }
 
 async function openRun(session: Session, link: LabLink): Promise<void> {
   const story = storyOf(session);
   story.leave();
+  story.setLinked(true);
   if (link.kind === 'sim') {
     story.openLab();
     await session.loadSimulation(link);
+    if (link.event !== undefined) session.seek(link.event);
     story.setNotice(noticeOf(link, session.run().hash));
   } else if (link.end === undefined) {
     await session.load(link.script);
@@ -59,7 +66,7 @@ async function openNamed(session: Session, what: string, name: string, broken: b
   } else if (what === 'lesson' && LESSON_IDS.includes(name)) {
     await story.startLesson(name);
   } else {
-    story.setNotice(t('share.damaged', { reason: `${what}=${name}` }));
+    story.setNotice(t('share.unknown', { name }));
   }
   return true;
 }

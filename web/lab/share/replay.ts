@@ -25,7 +25,7 @@ export async function loadShared(
   const fromEvent =
     (isExact ? end.fromEvent : undefined) ??
     session.run().eventAt(end.fromMs ?? Math.max(0, timeMs - SHOWN_MS));
-  return { title: end.title ?? '', fromEvent, end: { event, hash, timeMs } };
+  return { title: end.title ?? '', fromEvent, end: isExact ? end : { event, hash, timeMs } };
 }
 
 function byTime(script: LabScript): LabScript {

@@ -13,6 +13,7 @@ export async function openWhatIf(session: Session, query: string | null): Promis
   const { script, startMs } = await whatIfScript(size, role === 'leader' ? 'leader' : 'follower');
   const story = storyOf(session);
   await session.load(script, { untilMs: startMs });
+  story.setLinked(true);
   story.openLab();
   story.setNotice(t('share.what-if', { size }));
   session.play();

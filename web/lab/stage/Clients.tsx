@@ -3,7 +3,7 @@ import type { JSX } from '@solidjs/web';
 import { type Accessor, createMemo, For, Show } from 'solid-js';
 import type { OperationView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
-import { operationText } from '../inspector/operation-text.js';
+import { operationText, resultText } from '../inspector/operation-text.js';
 import { lettersOf } from '../log/columns.js';
 import type { Session } from '../session/session.js';
 import { clientPoint, distanceTo, nearestIn, type Surroundings } from './free-places.js';
@@ -120,7 +120,7 @@ function Client(props: Bubble & { readonly session: Session; readonly textScale:
         class={`client status-${status()}`}
         transform={place()}
         role="button"
-        tabindex="0"
+        tabindex={props.session.playing() ? -1 : 0}
         aria-label={`${operationText(props.operation)}: ${state()}`}
         data-testid="client"
         data-operation={props.operation.id}
@@ -166,11 +166,14 @@ function askedText({ kind, key, value }: OperationView): string {
 }
 
 /** How far it has come: never cut short. */
-function stateText({ status, kind, result, stale, repeats }: OperationView): string {
+function stateText(operation: OperationView): string {
+  const { status, kind, isAbsent, stale, repeats } = operation;
   if (status === 'open') return t(repeats > 0 ? 'client.repeated' : 'client.waits');
-  if (status !== 'answered') return t('client.failed');
-  if (kind !== 'read' && kind !== 'serializable-read') return t('client.ok');
-  return t(stale ? 'client.stale' : 'client.got', { value: shorten(result) });
+  if (status === 'lost') return t('client.failed');
+  const isRead = status === 'answered' && (kind === 'read' || kind === 'serializable-read');
+  const result = resultText(operation);
+  const text = isRead && !isAbsent ? t('client.got', { value: shorten(result) }) : result;
+  return stale ? t('client.stale', { text }) : text;
 }
 
 const shorten = (text: string): string => (text.length <= LETTERS ? text : `${text.slice(0, LETTERS - 1)}…`);

@@ -1,17 +1,16 @@
-/** Drawing around members cuts them off from the others. Starts on the empty ground; a click without a way clears. */
+/** Drawing around members cuts them off from the others. A line can start anywhere. A click on the empty ground clears the selection. */
 import type { JSX } from '@solidjs/web';
-import { createSignal, onSettled, Show } from 'solid-js';
+import { createMemo, createSignal, flush, onSettled, Show } from 'solid-js';
 import type { Session } from '../session/session.js';
 import { isInside, type Point } from './geometry.js';
 
-/** Shorter ways are clicks. */
-const WAY_MIN = 24;
+/** A pointer that stays this near to where it was pressed makes a click. */
+const CLICK_RADIUS = 24;
 
 export function Lasso(props: {
   readonly session: Session;
   readonly drawing: () => SVGSVGElement;
   readonly members: () => readonly { readonly id: number; readonly at: Point }[];
-  readonly onChange: (active: boolean) => void;
 }): JSX.Element {
   const [way, setWay] = createSignal<readonly Point[]>([]);
   const toDrawing = (event: PointerEvent): Point => {
@@ -21,55 +20,53 @@ export function Lasso(props: {
     return { x: point.x, y: point.y };
   };
   const inside = () => props.members().filter((member) => isInside(member.at, way()));
-  const length = () =>
-    way().reduce((sum, point, i) => {
-      const last = way()[Math.max(0, i - 1)]!;
-      return sum + Math.hypot(point.x - last.x, point.y - last.y);
-    }, 0);
+  const isDrawn = createMemo(() =>
+    way().some(({ x, y }) => Math.hypot(x - way()[0]!.x, y - way()[0]!.y) > CLICK_RADIUS),
+  );
   const start = (event: PointerEvent) => {
-    if (event.button !== 0 || event.target !== props.drawing()) return;
-    props.drawing().setPointerCapture(event.pointerId);
-    setWay([toDrawing(event)]);
-    props.onChange(true);
+    if (event.button === 0) setWay(event.isPrimary ? [toDrawing(event)] : []);
   };
   const move = (event: PointerEvent) => {
-    if (way().length > 0) setWay([...way(), toDrawing(event)]);
+    if (way().length === 0) return;
+    if (event.buttons === 0) return cancel();
+    flush(() => setWay([...way(), toDrawing(event)]));
+    // What lies under the line gets no click.
+    if (isDrawn()) props.drawing().setPointerCapture(event.pointerId);
   };
-  const end = () => {
+  const end = ({ target }: PointerEvent) => {
     if (way().length === 0) return;
     const held = inside().map((member) => member.id);
     const others = props
       .members()
       .map((member) => member.id)
       .filter((id) => !held.includes(id));
-    if (length() < WAY_MIN) props.session.select(null);
-    else if (held.length > 0 && others.length > 0)
+    if (!isDrawn() && target === props.drawing()) props.session.select(null);
+    if (isDrawn() && held.length > 0 && others.length > 0)
       props.session.act({ kind: 'partition', groups: [held, others] });
     cancel();
   };
-  const cancel = () => {
-    setWay([]);
-    props.onChange(false);
-  };
+  const cancel = () => void setWay([]);
   onSettled(() => {
     const drawing = props.drawing();
-    drawing.addEventListener('pointerdown', start);
-    drawing.addEventListener('pointermove', move);
-    drawing.addEventListener('pointerup', end);
-    drawing.addEventListener('pointercancel', cancel);
-    return () => {
-      drawing.removeEventListener('pointerdown', start);
-      drawing.removeEventListener('pointermove', move);
-      drawing.removeEventListener('pointerup', end);
-      drawing.removeEventListener('pointercancel', cancel);
-    };
+    const listening = new AbortController();
+    const { signal } = listening;
+    drawing.addEventListener('pointerdown', start, { signal });
+    drawing.addEventListener('pointermove', move, { signal });
+    drawing.addEventListener('pointerup', end, { signal });
+    drawing.addEventListener('pointercancel', cancel, { signal });
+    // Chromium would take a quick line for a fling, and use the next tap only to stop it.
+    drawing.addEventListener('touchmove', (event) => isDrawn() && event.preventDefault(), {
+      signal,
+      passive: false,
+    });
+    return () => listening.abort();
   });
   const path = () =>
     `M${way()
       .map((point) => `${point.x.toFixed(1)} ${point.y.toFixed(1)}`)
       .join('L')}Z`;
   return (
-    <Show when={way().length > 1}>
+    <Show when={isDrawn()}>
       <path class="lasso" d={path()} />
     </Show>
   );

@@ -44,7 +44,8 @@ export function Link(props: {
       data-from={props.from}
       data-to={props.to}
       data-cut={cut()}
-      onClick={toggle}
+      // The first click of a double click has changed the link, or has closed a dialog above it.
+      onClick={({ detail }) => detail > 1 || toggle()}
       onKeyDown={(event) => {
         if (event.key === 'Enter') toggle();
       }}

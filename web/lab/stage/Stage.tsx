@@ -5,7 +5,6 @@
 import type { JSX } from '@solidjs/web';
 import { type Accessor, createMemo, createSignal, For, onSettled, Show } from 'solid-js';
 import type { MessageView } from '../../../src/simulation/lab/index.js';
-import { ActionButton } from '../controls/ActionButton.js';
 import { t } from '../i18n/index.js';
 import { ReadRound } from '../read/ReadRound.js';
 import type { Session } from '../session/session.js';
@@ -35,7 +34,6 @@ const sameNumbers = (a: readonly number[], b: readonly number[]): boolean =>
 /** `hasLogs`: each member shows its newest write itself, where there is no place for the logs. */
 export function Stage(props: { readonly session: Session; readonly hasLogs: boolean }): JSX.Element {
   let drawing!: SVGSVGElement;
-  const [lassoing, setLassoing] = createSignal(false);
   const frame = createFrame(() => drawing);
   const textScale = () => frame().textScale;
   const members = () => props.session.view().members;
@@ -63,7 +61,7 @@ export function Stage(props: { readonly session: Session; readonly hasLogs: bool
   }));
   const bubbles = createBubbles({ session: props.session, groups, standing, around, textScale });
   return (
-    <div class={['stage', { lassoing: lassoing(), parted: groups().length > 1 }]}>
+    <div class={['stage', { parted: groups().length > 1 }]}>
       {/* biome-ignore lint/a11y/useSemanticElements: a drawing is no set of fields. */}
       <svg
         ref={drawing}
@@ -94,14 +92,8 @@ export function Stage(props: { readonly session: Session; readonly hasLogs: bool
           session={props.session}
           drawing={() => drawing}
           members={() => ids().map((id) => ({ id, at: pointOf(id) }))}
-          onChange={setLassoing}
         />
       </svg>
-      <Show when={props.session.view().cuts.length > 0 && props.session.run().canAct}>
-        <div class="stage-heal">
-          <ActionButton name="heal" text="act.heal" onAct={() => props.session.act({ kind: 'heal-all' })} />
-        </div>
-      </Show>
     </div>
   );
 }

@@ -2,6 +2,7 @@
 import type { LabView, MemberView, MessageView } from '../../../src/simulation/lab/index.js';
 import { type TextKey, t } from '../i18n/index.js';
 import { entryAt } from '../log/box.js';
+import { summaryOf } from '../log/columns.js';
 
 export type MessageShape = 'vote' | 'append' | 'heartbeat' | 'read' | 'snapshot' | 'request';
 
@@ -102,7 +103,7 @@ function writeIn(message: MessageView, members: readonly MemberView[]): string {
     index--
   ) {
     const entry = entryAt(sender, index);
-    if (entry?.kind === 'put' || entry?.kind === 'delete') return entry.summary;
+    if (entry?.kind === 'put' || entry?.kind === 'delete') return summaryOf(entry);
   }
   return '';
 }

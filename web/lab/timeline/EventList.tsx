@@ -1,6 +1,6 @@
 /** The last events up to the place shown, newest first, each with what the core said about its reasons. */
 import type { JSX } from '@solidjs/web';
-import { createMemo, createSignal, For, Show } from 'solid-js';
+import { createMemo, createSignal, For, Show, untrack } from 'solid-js';
 import type { LabEvent, ViewableRun } from '../../../src/simulation/lab/index.js';
 import { language, t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
@@ -13,10 +13,13 @@ const KNOWN_MAX = 10_000;
 
 export function EventList(props: { readonly session: Session }): JSX.Element {
   const [everything, setEverything] = createSignal(false);
-  /** While playing the list follows some times a second; readers are no faster. */
-  const place = createMemo(() => {
+  let list: HTMLOListElement | undefined;
+  /** While the run plays, the list follows a few times a second, unless the reader is about to choose a row. */
+  const place = createMemo((before: number | undefined) => {
     if (!props.session.playing()) return props.session.view().event;
-    return Math.min(props.session.grown(), props.session.run().eventCount);
+    props.session.grown();
+    const { event } = untrack(props.session.view);
+    return list?.matches(':hover, :has(:focus-visible)') ? Math.min(before ?? event, event) : event;
   });
   /** The engine makes an event's text anew at each asking; the same object keeps its row. */
   let known = new Map<number, LabEvent>();
@@ -53,9 +56,9 @@ export function EventList(props: { readonly session: Session }): JSX.Element {
       </header>
       <Show when={events().length > 0} fallback={<p class="small quiet">{t('events.none')}</p>}>
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
-        <ol class="event-list small" tabindex="0" aria-label={t('page.events')}>
+        <ol ref={list} class="event-list small" tabindex="0" aria-label={t('page.events')}>
           <For each={events()}>
-            {(event) => <EventRow event={event} onJump={() => props.session.seek(event.event)} />}
+            {(event) => <EventRow event={event} onJump={() => props.session.lookBack(event.event)} />}
           </For>
         </ol>
       </Show>

@@ -101,8 +101,8 @@ function Zoom(props: { readonly zoom: number; readonly onChange: (zoom: number) 
         type="button"
         class="plain"
         aria-label={t('time.zoom-in')}
-        disabled={props.zoom === 0}
-        onClick={() => props.onChange(props.zoom - 1)}
+        aria-disabled={props.zoom === 0 ? 'true' : undefined}
+        onClick={() => props.onChange(Math.max(0, props.zoom - 1))}
       >
         +
       </button>
@@ -111,8 +111,8 @@ function Zoom(props: { readonly zoom: number; readonly onChange: (zoom: number) 
         type="button"
         class="plain"
         aria-label={t('time.zoom-out')}
-        disabled={props.zoom === SPANS_MS.length - 1}
-        onClick={() => props.onChange(props.zoom + 1)}
+        aria-disabled={props.zoom === SPANS_MS.length - 1 ? 'true' : undefined}
+        onClick={() => props.onChange(Math.min(SPANS_MS.length - 1, props.zoom + 1))}
       >
         −
       </button>

@@ -1,6 +1,6 @@
 /** The clients of a run: each operation is one call to one member, as a program would make it. */
 
-import { encodeUtf8 } from '../../../base/stdx/index.js';
+import { decodeUtf8, encodeUtf8 } from '../../../base/stdx/index.js';
 import {
   CompactionRequest,
   CompactionResponse,
@@ -9,6 +9,7 @@ import {
   CompareTarget,
   DeleteRangeRequest,
   DeleteRangeResponse,
+  type KeyValue,
   PutRequest,
   PutResponse,
   RangeRequest,
@@ -46,8 +47,8 @@ export interface LabClientParts {
 interface Reading {
   readonly header: ResponseHeader | undefined;
   readonly text: string;
-  /** The mod revision of the key that was read. */
-  readonly modRevision: number;
+  /** The key that a read has found. */
+  readonly kv?: KeyValue | undefined;
   readonly isChange: boolean;
 }
 
@@ -96,14 +97,21 @@ export class LabClient {
   }
 
   #judge(operation: OpenOperation, reading: Reading, floor: Floor): void {
-    const { kind, key, via } = operation.request;
+    const { kind, key, value, via } = operation.request;
     const revision = reading.header?.revision ?? 0;
     operation.revision = revision;
-    if (reading.isChange) return this.#consistency.changed(key, revision, kind === 'delete', floor);
+    if (reading.isChange)
+      return this.#consistency.changed(key, revision, kind === 'delete' ? undefined : value, floor);
     if (!operation.isRead) return this.#consistency.seen(revision);
-    const { modRevision } = reading;
-    const staleness = this.#consistency.staleness(key, { modRevision, revision }, floor);
-    operation.stale = staleness !== undefined;
+    const { kv } = reading;
+    const found = {
+      modRevision: kv?.modRevision ?? 0,
+      value: kv && decodeUtf8(kv.value, 0, kv.value.length),
+      revision,
+    };
+    const staleness = this.#consistency.staleness(key, found, floor);
+    operation.isAbsent = kv === undefined;
+    operation.stale = this.#consistency.hasOldValue(key, found, floor);
     if (kind === 'serializable-read') return;
     this.#consistency.seen(revision);
     if (staleness !== undefined)
@@ -145,27 +153,27 @@ function encode({ kind, key, value }: OperationRequest, expected: string, host: 
 function read({ kind }: OperationRequest, response: Uint8Array): Reading {
   switch (kind) {
     case 'put':
-      return { header: PutResponse.decode(response).header, text: 'ok', modRevision: 0, isChange: true };
+      return { header: PutResponse.decode(response).header, text: 'ok', isChange: true };
     case 'delete': {
       const { header, deleted } = DeleteRangeResponse.decode(response);
-      return { header, text: `${deleted}`, modRevision: 0, isChange: deleted > 0 };
+      return { header, text: `${deleted}`, isChange: deleted > 0 };
     }
     case 'compact':
       return {
         header: CompactionResponse.decode(response).header,
         text: 'ok',
-        modRevision: 0,
+
         isChange: false,
       };
     case 'compare-and-put': {
       const { header, succeeded } = TxnResponse.decode(response);
-      return { header, text: succeeded ? 'ok' : 'differs', modRevision: 0, isChange: succeeded };
+      return { header, text: succeeded ? 'ok' : 'differs', isChange: succeeded };
     }
     default: {
       const { header, kvs } = RangeResponse.decode(response);
       const kv = kvs[0];
       const text = kv === undefined ? '(none)' : shownText(kv.value);
-      return { header, text, modRevision: kv?.modRevision ?? 0, isChange: false };
+      return { header, text, kv, isChange: false };
     }
   }
 }

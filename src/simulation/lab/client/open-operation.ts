@@ -73,6 +73,7 @@ export class OpenOperation {
   status: OperationStatus = 'open';
   result = '';
   revision = 0;
+  isAbsent = false;
   stale = false;
   #copies: readonly number[] = [];
   readonly #done = new Map<OperationStepName, Moment>();
@@ -142,6 +143,7 @@ export class OpenOperation {
       respondedEvent: this.#responded?.event,
       result,
       revision,
+      isAbsent: this.isAbsent,
       stale,
       repeats: this.#repeats,
       index,

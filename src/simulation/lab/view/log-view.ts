@@ -1,4 +1,4 @@
-import type { RaftCore } from '../../../raft/index.js';
+import type { Entry, RaftCore } from '../../../raft/index.js';
 import { LOG_ENTRIES_SHOWN } from '../limits.js';
 import type { EntryViews } from './entry-views.js';
 import type { EntryView } from './member-view.js';
@@ -34,15 +34,9 @@ export class LogViewBuilder {
     return this.#view;
   }
 
-  /** Called when the process dies. Keeps the shown entries up to `index`, which are on its disk. */
-  keepUpTo(index: number): readonly EntryView[] {
-    this.#view = keptEntries(this.#view, index);
-    this.#lastIndex = 0;
-    return this.#view;
+  /** The newest of the entries that a disk holds. */
+  lookAtStored(entries: readonly Entry[]): readonly EntryView[] {
+    this.#lastIndex = -1;
+    return entries.slice(-LOG_ENTRIES_SHOWN).map((entry) => this.#entries.view(entry));
   }
-}
-
-function keptEntries(view: readonly EntryView[], index: number): readonly EntryView[] {
-  const kept = view.filter((entry) => entry.index <= index);
-  return kept.length === view.length ? view : kept;
 }

@@ -1,6 +1,6 @@
 /** Observes one machine and its member, and rebuilds only the parts of the view that have changed. */
 import type { RaftCore } from '../../../raft/index.js';
-import type { SimHost } from '../../sim/index.js';
+import { readStoredLog, type SimHost, type StoredLog } from '../../sim/index.js';
 import type { NodeProbe } from '../world/node-probe.js';
 import { ConfigurationViewBuilder, NO_CONFIGURATION } from './configuration-view.js';
 import type { Directory } from './directory.js';
@@ -65,17 +65,50 @@ export class MemberViewBuilder {
   readonly #log: LogViewBuilder;
   readonly #keys = new KeyViewBuilder();
   #view: MemberView;
-  /** The process that was last observed. */
-  #probe: NodeProbe | undefined;
+  /** The life of the machine whose disk was last read; undefined if a process has been observed since. */
+  #readLife: number | undefined;
+  /** What that reading found, until the next look. */
+  #stored: Partial<MemberView> | undefined;
 
   constructor(parts: ViewBuilderParts) {
     this.#parts = parts;
     this.#log = new LogViewBuilder(parts.entries);
     this.#view = emptyView(parts);
+    this.#readLife = parts.host.life;
   }
 
   get view(): MemberView {
     return this.#view;
+  }
+
+  /** True if the member has stopped, so that `readDisk` must come before the next look. */
+  get hasUnreadDisk(): boolean {
+    const { host } = this.#parts;
+    return host.process === undefined && this.#readLife !== host.life;
+  }
+
+  async readDisk(): Promise<void> {
+    const { host } = this.#parts;
+    const { raftId, learner, configuration } = this.#view;
+    this.#readLife = host.life;
+    const stored = await readStoredLog(host);
+    this.#stored = { raftId, learner, configuration, ...(stored && this.#fieldsOf(stored)) };
+  }
+
+  #fieldsOf({ entries, hardState, marker, lastIndex }: StoredLog): Partial<MemberView> {
+    const before = this.#view;
+    const log = this.#log.lookAtStored(entries);
+    // A log records its commit index late, but what the member knew to be committed remains so.
+    const committed = log.findLast((entry) => entry.index <= before.commit && before.log.includes(entry));
+    return {
+      term: hardState.term,
+      vote: this.#parts.directory.numberOf(hardState.vote),
+      firstIndex: marker.index + 1,
+      lastIndex,
+      commit: Math.max(hardState.commit, marker.index, committed?.index ?? 0),
+      durableIndex: lastIndex,
+      log,
+    };
   }
 
   /** The present view: the same object as before, if nothing has changed. */
@@ -109,27 +142,10 @@ export class MemberViewBuilder {
 
   /** Nothing runs: what is left is on the disk. */
   #lookAtDisk(isRetired: boolean): MemberView {
-    const before = this.#view;
-    const { host } = this.#parts;
-    const shared = { ...this.#machine(), state: this.#state(isRetired) };
-    if (this.#probe === undefined) return { ...before, ...shared };
-    this.#probe = undefined;
-    const kept = this.#log.keepUpTo(before.durableIndex);
-    return {
-      ...emptyView(this.#parts),
-      ...shared,
-      raftId: before.raftId,
-      learner: before.learner,
-      term: before.term,
-      vote: before.vote,
-      firstIndex: before.firstIndex,
-      lastIndex: before.durableIndex,
-      commit: Math.min(before.commit, before.durableIndex),
-      durableIndex: before.durableIndex,
-      log: kept,
-      configuration: before.configuration,
-      lives: host.lives,
-    };
+    const stored = this.#stored;
+    this.#stored = undefined;
+    const view = stored === undefined ? this.#view : { ...emptyView(this.#parts), ...stored };
+    return { ...view, ...this.#machine(), state: this.#state(isRetired) };
   }
 
   #machine(): Pick<MemberView, 'diskMs' | 'diskSlow' | 'clockRate' | 'lives'> {
@@ -143,7 +159,7 @@ export class MemberViewBuilder {
   }
 
   #lookAtLife(probe: NodeProbe): MemberView {
-    this.#probe = probe;
+    this.#readLife = undefined;
     const { id, host, directory, diskMs } = this.#parts;
     const { core } = probe;
     const { store, member } = host.process!;

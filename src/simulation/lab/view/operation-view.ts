@@ -46,7 +46,9 @@ export interface OperationView {
   readonly result: string;
   /** The revision in the response's header; 0 if there is none. */
   readonly revision: number;
-  /** A read that was answered with less than some client had seen acknowledged when it began. */
+  /** A read did not find its key. */
+  readonly isAbsent: boolean;
+  /** A read returned another value than that of the newest change that was acknowledged before it began. */
   readonly stale: boolean;
   /** How often a change was proposed again. */
   readonly repeats: number;

@@ -49,7 +49,8 @@ export const lessonTexts = {
   'lesson.write.request.caption': 'A client sends hello=world *to the leader*.',
   'lesson.write.request.why':
     'All writes go through the leader, so that there is one order of all of them. A follower passes on what its clients send.',
-  'lesson.write.append.caption': 'The leader appends it to its log. *Dashed*: copied, not committed.',
+  'lesson.write.append.caption':
+    'The leader appends it. Its box is *dashed* until committed, and faint until on disk.',
   'lesson.write.append.why':
     'Entry {index} could still be lost, so the client has to wait. The log comes first, the key-value store later.',
   'lesson.write.send.caption': 'It sends the entry to *all followers*, and writes its own copy to disk.',
@@ -89,7 +90,7 @@ export const lessonTexts = {
   'lesson.remain.intro': 'One of five is down. Can clients still write?',
   'lesson.remain.panel':
     'Five members bear two failures, three bear one. Four need a quorum of three, so they bear only one, like three members: an even member adds cost, not safety. That is why clusters have three, five or seven.',
-  'lesson.remain.write.caption': 'Yes: *three of five* still commit a write.',
+  'lesson.remain.write.caption': 'Yes: a write needs only *three of five*, and four are left.',
   'lesson.remain.write.why':
     'Three confirmations are enough: entry {index} is committed and answered. The missing member holds up nobody.',
   'lesson.remain.forward.caption': 'Clients may ask *any member*. A follower passes the write to the leader.',
@@ -97,7 +98,7 @@ export const lessonTexts = {
     'Member {follower} passed the request on, and answered its client itself once the entry was committed and applied there.',
 
   'lesson.return.title': '5 · It comes back',
-  'lesson.return.intro': 'The old leader returns, with a write that nobody else has.',
+  'lesson.return.intro': 'The old leader is about to return, with a write that nobody else has.',
   'lesson.return.panel':
     'Is a lost write a broken promise? No: its client never heard OK. Without an answer a write may or may not have been carried out, and the client must look. What was answered is committed, and what is committed is never overwritten.',
   'lesson.return.restart.caption': 'It reads its disk: the uncommitted write is *still there*, dashed.',
@@ -153,7 +154,8 @@ export const lessonTexts = {
     'The answer is “{value}”, although the newer write had been acknowledged before the read began.',
 
   'lesson.linearizable.title': '8 · A linearizable read',
-  'lesson.linearizable.intro': 'The same member, read strictly.',
+  'lesson.linearizable.intro':
+    'The lagging member still has hello=old. What does a linearizable read do there?',
   'lesson.linearizable.panel':
     'A linearizable read sees every write acknowledged before it began, whichever member is asked: the cluster looks like one machine. It costs a round trip to a majority, and perhaps a wait. etcd reads like this unless told otherwise. The log is not written.',
   'lesson.linearizable.ask.caption':

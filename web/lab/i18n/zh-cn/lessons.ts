@@ -44,7 +44,7 @@ export const lessonTexts: Record<keyof typeof english, string> = {
   'lesson.write.request.caption': '客户端把 hello=world *发给领导者*。',
   'lesson.write.request.why':
     '所有写入都经过领导者，这样全部写入只有一个顺序。跟随者收到客户端的写请求会转发给领导者。',
-  'lesson.write.append.caption': '领导者把它追加到日志。*虚线框*：已复制，未提交。',
+  'lesson.write.append.caption': '领导者把它追加到日志。提交前是*虚线框*，落盘前颜色较浅。',
   'lesson.write.append.why': '条目 {index} 此时仍可能丢失，所以客户端必须等待。先写日志，后写键值存储。',
   'lesson.write.send.caption': '领导者把条目发给*所有跟随者*，同时写入自己的磁盘。',
   'lesson.write.send.why':
@@ -57,7 +57,7 @@ export const lessonTexts: Record<keyof typeof english, string> = {
     '从此没有什么能撤销条目 {index}。以后的领导者都需要多数派的选票，而每个多数派里都有成员持有该条目。',
   'lesson.write.apply.caption': '领导者*应用*它：hello=world 写入自己的存储。',
   'lesson.write.apply.why': '框被填满，存储的修订版本为 {revision}。所有成员按同样的顺序应用同样的条目。',
-  'lesson.write.answer.caption': '到这时，客户端才收到 *OK*。',
+  'lesson.write.answer.caption': '到这时，客户端才收到*成功*的响应。',
   'lesson.write.answer.why': '不必等较慢的跟随者：多数派落了盘的数据，任意两个成员宕机也不会丢。',
   'lesson.write.learn.caption': '随后的消息*通知跟随者*，它们也提交并应用。',
   'lesson.write.learn.why':
@@ -81,14 +81,14 @@ export const lessonTexts: Record<keyof typeof english, string> = {
   'lesson.remain.intro': '五个成员宕机一个，还能写入吗？',
   'lesson.remain.panel':
     '五个成员容忍两个故障，三个容忍一个。四个成员的法定人数是三，也只容忍一个，与三个成员相同：凑成偶数只增加开销，不提高容错能力。所以集群通常是三、五或七个成员。',
-  'lesson.remain.write.caption': '能：五个中的*三个*仍然可以提交。',
+  'lesson.remain.write.caption': '能：提交只需要五个中的*三个*，而现在还有四个。',
   'lesson.remain.write.why': '三个确认就够了：条目 {index} 已提交并响应。缺席的成员不影响任何人。',
   'lesson.remain.forward.caption': '客户端可以找*任何成员*，跟随者把写入转给领导者。',
   'lesson.remain.forward.why':
     '成员 {follower} 把请求转发给领导者；等条目提交并在本地应用之后，由它自己响应客户端。',
 
   'lesson.return.title': '5 · 宕机的成员回来',
-  'lesson.return.intro': '旧领导者回来了，它的日志里有一条别人都没有的写入。',
+  'lesson.return.intro': '旧领导者就要回来了，它的日志里有一条别人都没有的写入。',
   'lesson.return.panel':
     '那条写入丢了，算不算违背承诺？不算：客户端从未收到 OK。没有响应的写入，可能执行了，也可能没有，客户端需要自己查看。响应过的一定已提交，已提交的绝不会被覆盖。',
   'lesson.return.restart.caption': '它读取磁盘：那条未提交的写入*还在*，是虚线框。',
@@ -140,7 +140,7 @@ export const lessonTexts: Record<keyof typeof english, string> = {
   'lesson.serializable.stale.why': '读到“{value}”，而在这次读开始之前，新的写入就已经确认了。',
 
   'lesson.linearizable.title': '8 · 线性一致读',
-  'lesson.linearizable.intro': '同一个成员，这次严格地读。',
+  'lesson.linearizable.intro': '落后的成员仍是 hello=old。在它那里做线性一致读会怎样？',
   'lesson.linearizable.panel':
     '线性一致读（linearizable）能看到在它开始之前已确认的全部写入，无论问哪个成员，集群就像一台机器。代价是与多数派往返一次，可能还要等待应用。etcd 默认就是线性一致读。它不写日志。',
   'lesson.linearizable.ask.caption': '落后的成员先问领导者，领导者把提交索引记为*读索引*。',

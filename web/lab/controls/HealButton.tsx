@@ -1,0 +1,15 @@
+/** Heals all links. It stands outside the drawing, where it covers nothing. */
+import type { JSX } from '@solidjs/web';
+import type { Session } from '../session/session.js';
+import { ActionButton } from './ActionButton.js';
+
+export function HealButton(props: { readonly session: Session }): JSX.Element {
+  return (
+    <ActionButton
+      name="heal"
+      text="act.heal"
+      disabled={props.session.view().cuts.length === 0}
+      onAct={() => props.session.act({ kind: 'heal-all' })}
+    />
+  );
+}
