@@ -45,7 +45,14 @@ function anyHeader(prng: Prng): string {
   return `${prng.pick(NAMES)}: x${part.repeat(anySize(prng, prng.pick([20, 8000, 70_000])))}${prng.pick(['', 'S', ' '])}`;
 }
 
+function anyProbe(prng: Prng): Buffer {
+  const head = ['GET /health?a=b HTTP/1.1', 'Host: h', ...times(prng.below(3), () => anyHeader(prng))];
+  const request = Buffer.from(`${head.join('\r\n')}\r\n\r\n`, 'latin1');
+  return prng.chance(0.2) ? damaged(prng, request, INSERTIONS) : request;
+}
+
 function anyRequest(prng: Prng): Buffer {
+  if (prng.chance(0.2)) return anyProbe(prng);
   const body = 'b'.repeat(anySize(prng, prng.pick([20, 20, 70_000])) - 1);
   const isChunked = prng.chance(0.1);
   const framing = isChunked ? 'Transfer-Encoding: chunked' : `Content-Length: ${body.length}`;
@@ -119,7 +126,7 @@ export async function fuzzHttp1(prng: Prng, cost: Cost): Promise<void> {
   const [served, shortCount] = await serve(prng.chance(0.5) ? piecesOf(prng, all) : requests, true, cost);
   if (shortCount === 0) return;
   // An error makes `node:http` drop the requests that came in the same piece, so it gets one head at a time.
-  const parts = all.toString('latin1').split(/(?=POST \/)/);
+  const parts = all.toString('latin1').split(/(?=(?:POST|GET) \/)/);
   const [plain] = await serve(
     parts.map((part) => Buffer.from(part, 'latin1')),
     false,

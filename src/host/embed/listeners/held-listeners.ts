@@ -77,7 +77,7 @@ export interface Serving {
     | 'maxConcurrentStreams'
   >;
   readonly http: Server;
-  /** The handler of `http`, if it has a gateway. It gets the gateway's short requests directly. */
+  /** The handler of `http`, if it has a gateway. It gets probes and the gateway's short requests directly. */
   readonly handleShort?: ShortRequestsOwner['handle'] | undefined;
   /** Serves non-gRPC requests over HTTP/2 with TLS. As in etcd, plaintext HTTP/2 is always gRPC. */
   readonly onHttpCall?: HttpCallHandler;

@@ -81,13 +81,30 @@ test('the handler learns once that its client has gone', async (t) => {
   assert.deepEqual(events, ['short nv', 'gone']);
 });
 
+test('a probe that asks for it ends the connection, with the same bytes as from node:http', async (t) => {
+  const probe = 'GET /readyz?verbose HTTP/1.1\r\nHost: a\r\nConnection: close';
+  const seen: string[][] = [];
+  for (const [more, parser] of [
+    ['', 'short'],
+    ['\r\nX: 1\r\nX: 2', 'node'],
+  ]) {
+    const { socket, events, responses } = await serve(t);
+    socket.write(`${probe}${more}\r\n\r\n${parser === 'short' ? request('ab') : ''}`);
+    await once(socket, 'close');
+    assert.deepEqual(events, [`${parser} `]);
+    seen.push((await responses(1))[0]!.split('\r\n').sort());
+  }
+  assert.deepEqual(seen[0], seen[1]);
+  assert.equal(parseShortHead(probe)?.query, 'verbose');
+});
+
 test('an ambiguous request head is left to node:http', () => {
   assert.equal(parseShortHead(`${HEAD}\r\nConnection: Keep-Alive`)?.bodyBytes, 2);
   const added = [
     'Transfer-Encoding: chunked',
     'content-length: 2',
     'Expect: 100-continue',
-    'Connection: close',
+    'Connection: close, upgrade',
     'Upgrade: h2c',
     ' folded',
     'A : b',

@@ -38,7 +38,6 @@ const HEADER_BYTES = 200;
 const NOTHING = Buffer.alloc(0);
 const HEAD_END = Buffer.from('\r\n\r\n');
 const LAST_CHUNK = Buffer.from('0\r\n\r\n');
-const NO_QUERY = new URLSearchParams();
 const NO_FLOW: BodyFlow = { pause() {}, resume() {} };
 
 let date = { second: 0, text: '' };
@@ -53,22 +52,26 @@ function headOf({ status, headers }: HttpResponse, framing: string): string {
 }
 
 class ShortRequest implements HttpRequest {
-  readonly method = 'POST';
-  readonly query = NO_QUERY;
+  readonly method: string;
   readonly path: string;
   readonly headers: ShortHead['headers'];
   readonly connection: ShortRequests;
   readonly arrivedAt: number;
   onGone: (() => void) | undefined = undefined;
   reader: BodyReader | undefined = undefined;
-  readonly #values: ShortHead['values'];
+  readonly head: ShortHead;
 
-  constructor(connection: ShortRequests, { path, headers, values }: ShortHead) {
+  constructor(connection: ShortRequests, head: ShortHead) {
     this.connection = connection;
     this.arrivedAt = connection.inputArrivedAt;
-    this.path = path;
-    this.headers = headers;
-    this.#values = values;
+    this.method = head.method;
+    this.path = head.path;
+    this.headers = head.headers;
+    this.head = head;
+  }
+
+  get query(): URLSearchParams {
+    return new URLSearchParams(this.head.query);
   }
 
   get remoteAddress(): string {
@@ -88,7 +91,7 @@ class ShortRequest implements HttpRequest {
   }
 
   header(name: string): string | undefined {
-    return this.#values.get(name);
+    return this.head.values.get(name);
   }
 
   readBody(reader: BodyReader): BodyFlow {
@@ -207,8 +210,11 @@ export class ShortRequests {
     return true;
   }
 
-  #respond(response: HttpResponse): void {
-    const { body } = response;
+  #respond(given: HttpResponse): void {
+    const { body } = given;
+    const response = this.#request!.head.isLast
+      ? { ...given, headers: { ...given.headers, Connection: 'close' } }
+      : given;
     if (typeof body === 'function') return body(this.#beginChunks(response));
     const bytes = typeof body === 'string' ? Buffer.from(body) : body;
     const head = headOf(response, `Content-Length: ${bytes.length}`);
