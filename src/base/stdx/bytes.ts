@@ -35,6 +35,18 @@ export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   return a.length - b.length;
 }
 
+/** From this length on, two views cost less than they save. */
+const LONG_SLICE_BYTES = 512;
+
+/** The length of the common prefix, in whole words of four bytes, and at most `n`. */
+function equalWordBytes(a: Uint8Array, aStart: number, b: Uint8Array, bStart: number, n: number): number {
+  const aWords = new DataView(a.buffer, a.byteOffset + aStart, n);
+  const bWords = new DataView(b.buffer, b.byteOffset + bStart, n);
+  let i = 0;
+  while (i + 4 <= n && aWords.getInt32(i, true) === bWords.getInt32(i, true)) i += 4;
+  return i;
+}
+
 /** {@link compareBytes} of `a[aStart, aEnd)` and `b[bStart, bEnd)`. */
 export function compareSlices(
   a: Uint8Array,
@@ -47,7 +59,7 @@ export function compareSlices(
   const aLength = aEnd - aStart;
   const bLength = bEnd - bStart;
   const n = aLength < bLength ? aLength : bLength;
-  for (let i = 0; i < n; i++) {
+  for (let i = n < LONG_SLICE_BYTES ? 0 : equalWordBytes(a, aStart, b, bStart, n); i < n; i++) {
     const d = a[aStart + i]! - b[bStart + i]!;
     if (d !== 0) return d;
   }

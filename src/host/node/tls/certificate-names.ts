@@ -55,10 +55,15 @@ export function isForHost(certificate: ParsedCertificate, host: string): boolean
   return hosts.some((pattern) => isSameHost(pattern, host));
 }
 
+/** A client shows the same certificate on each connection, and reading its subject converts all of it. */
+const commonNames = new WeakMap<X509Certificate, string>();
+
 /** The common name of the subject, '' if there is none; the last of several, as in Go. */
 export function commonNameOf(certificate: X509Certificate): string {
-  const name = certificate.toLegacyObject().subject.CN as string | string[] | undefined;
-  return (Array.isArray(name) ? name.at(-1) : name) ?? '';
+  return commonNames.getOrInsertComputed(certificate, () => {
+    const name = certificate.toLegacyObject().subject.CN as string | string[] | undefined;
+    return (Array.isArray(name) ? name.at(-1) : name) ?? '';
+  });
 }
 
 /** Go's error text for a certificate that does not match the host. */

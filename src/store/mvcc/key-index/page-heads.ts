@@ -7,7 +7,7 @@
  * length. Missing bytes count as zero, which preserves the order and leaves ties to the full comparison. Removing a key
  * does not change the prefix length, which stays valid although it may no longer be the longest.
  */
-import { readUint32BE } from '../../../base/stdx/index.js';
+import { compareSlices, readUint32BE } from '../../../base/stdx/index.js';
 import type { KeyArena } from './key-arena.js';
 import type { KeyTable } from './key-table.js';
 
@@ -141,11 +141,7 @@ export class PageHeads {
     const at = this.#arena.offsetOf(address);
     const length = end - start;
     const n = shared < length ? shared : length;
-    for (let i = 0; i < n; i++) {
-      const d = segment[at + i]! - buf[start + i]!;
-      if (d !== 0) return d;
-    }
-    return shared - n;
+    return compareSlices(segment, at, at + shared, buf, start, start + n);
   }
 
   /** {@link rank} among the ids from `low` on whose head is `head`, by their whole keys. */
