@@ -57,7 +57,7 @@ export interface Calls extends AdminCalls, TransferCalls {
   usage: [{ prefix: string; separator: string; isFirst: boolean; limit: number }, UsageSoFar];
   writers: [{ after: number; depth: number }, { revision: number; changes: WrittenPrefix[] }];
   clients: [Empty, { members: string[]; clients: ClientRow[] }];
-  watches: [Empty, Watches];
+  watches: [{ limit: number }, Watches];
   leases: [{ limit: number }, { leases: LeaseRow[]; total: number }];
   access: [{ limit: number }, Access];
   explain: [{ user: string; access: 'read' | 'write'; key: string }, { grant?: GrantRow; roles: string[] }];

@@ -100,8 +100,9 @@ export const USAGE_CALLS: Handlers<
     return { members: members.map(nameOf), clients: (await Promise.all(lists)).flat() };
   },
 
-  async watches({ rpc, options, picture }) {
-    const { header, ranges, watchers, rangeCount } = await rpc.inspection.watches({}, options);
+  async watches({ rpc, options, picture }, request) {
+    const limit = request.count('limit');
+    const { header, ranges, watchers, rangeCount } = await rpc.inspection.watches({ limit }, options);
     const member = picture.facts.members.find(({ id }) => id === header?.memberId);
     const rows = ranges.map((range) => ({
       ...rangeRow(range),

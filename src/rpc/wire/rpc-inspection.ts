@@ -371,12 +371,18 @@ export const KeyState: MessageType<KeyState> = new MessageType('quoinpb.KeyState
   lease: int64Id(5),
 });
 
-export type WatchesRequest = Empty;
-export const WatchesRequest: MessageType<WatchesRequest> = new MessageType('quoinpb.WatchesRequest', {});
+export interface WatchesRequest {
+  /** The most ranges. 0 means 100. */
+  readonly limit: number;
+}
+
+export const WatchesRequest: MessageType<WatchesRequest> = new MessageType('quoinpb.WatchesRequest', {
+  limit: int64(1),
+});
 
 export interface WatchesResponse {
   readonly header: ResponseHeader | undefined;
-  /** At most 100: those that lag most, then those with most watchers. */
+  /** Those that lag most, then those with most watchers. */
   readonly ranges: readonly WatchedRange[];
   /** All of this member's watchers. */
   readonly watchers: number;

@@ -165,6 +165,15 @@ describe('by hand', { skip: skipWithoutBrowser }, () => {
     await sees(page, 'A search can have at most 256 bytes.');
   });
 
+  test('every watched range can be reached', async () => {
+    const watches = Array.from({ length: 120 }, (_, i) => client.watch({ key: `/watched/${i}` }));
+    await visit(page, '#/usage?tab=watches');
+    await sees(page, 'The list shows 100 of 120.');
+    await press(page, 'Show more');
+    await page.getByText('/watched/').nth(119).waitFor();
+    for (const watch of watches) watch.close();
+  });
+
   test('every lease, key of a lease and lock can be reached', async () => {
     const attach = (key: string, lease: number) =>
       client.rpc.kv.put({ key: Buffer.from(key), lease: BigInt(lease) });

@@ -206,10 +206,6 @@ export const CLUSTER_TEXTS = {
   'watches.of': ['Watchers on {name}: {n}.', '{name} 上有 {n} 个监听者。'],
   'watches.etcd': ['etcd does not report what is watched.', 'etcd 不提供监听的范围。'],
   'watches.counts': ['All members ({counts})', '各成员（{counts}）'],
-  'watches.beyond': [
-    'A member reports only the ranges that lag most or have the most watchers.',
-    '成员只报告落后最多或监听者最多的范围。',
-  ],
   'watches.count': ['Watchers', '监听者'],
   'watches.behind': ['Revisions behind', '落后的修订数'],
   'watches.address': ['Slowest client', '最慢的客户端'],

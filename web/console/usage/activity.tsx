@@ -19,6 +19,7 @@ const WRITERS_MS = 1000;
 const READINGS_MAX = 15;
 const WRITERS_SHOWN = 20;
 const LISTS_MS = 3000;
+const WATCHES_SHOWN = 100;
 const LEASES_SHOWN = 100;
 /** With etcd, each lease costs a request. */
 const ETCD_LEASES_MS = 30_000;
@@ -122,10 +123,11 @@ function WrittenPrefixes(): JSX.Element {
 }
 
 export function Watches(): JSX.Element {
+  const [limit, raise] = createLimit(WATCHES_SHOWN);
   const watches = loadEvery(
     LISTS_MS,
     () => cluster().usesRanges,
-    async (isEtcd, signal) => (isEtcd ? undefined : call('watches', {}, signal)),
+    async (isEtcd, signal) => (isEtcd ? undefined : call('watches', { limit: limit() }, signal)),
   );
   const counts = () =>
     cluster().members.flatMap(({ name, watchers }) =>
@@ -171,7 +173,7 @@ export function Watches(): JSX.Element {
         <More
           total={watches.value()!.rangeCount}
           shown={watches.value()!.ranges.length}
-          beyond={t('watches.beyond')}
+          onMore={() => [raise(), watches.reload()]}
         />
       </Show>
     </section>

@@ -114,10 +114,10 @@ class Inspection {
   listing<Q, A>(
     request: MessageType<Q>,
     response: MessageType<A>,
-    list: () => Sliced<Page<A>>,
+    list: (request: Q) => Sliced<Page<A>>,
   ): MethodHandler {
-    const handle = (call: ServerCall): void => {
-      const run = list();
+    const handle = (call: ServerCall, decoded: Q): void => {
+      const run = list(decoded);
       this.#run(call, () => this.#advance(call, response, run, {}));
     };
     return unaryMethod(this.#context, request, handle, { servesLearner: true, needs: 'root' });
@@ -230,7 +230,7 @@ export function inspectionService(context: ApiContext, parts: InspectionParts): 
     ['/quoinpb.Inspection/History', service.reading(HistoryRequest, HistoryResponse, history)],
     [
       '/quoinpb.Inspection/Watches',
-      service.listing(WatchesRequest, WatchesResponse, () => listWatches(parts.watchable)),
+      service.listing(WatchesRequest, WatchesResponse, ({ limit }) => listWatches(parts.watchable, limit)),
     ],
     ['/quoinpb.Inspection/Leases', service.listing(LeasesRequest, LeasesResponse, () => listLeases(machine))],
     [

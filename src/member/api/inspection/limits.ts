@@ -20,7 +20,7 @@ export const SEPARATOR_BYTES_MAX = 16;
 export const EXCERPT_LEAD_BYTES = 30;
 export const EXCERPT_BYTES = 120;
 
-/** The most watched ranges or leases that are listed, and the most keys that Usage names as the largest. */
+/** The most leases that are listed, the watched ranges unless a request asks for more, and the most keys that Usage names as the largest. */
 export const LISTED_MAX = 100;
 export const LARGEST_KEYS = 10;
 

@@ -16,15 +16,15 @@ import type { Page, Sliced } from './scan.js';
 
 const ITEMS_PER_STEP = 64;
 
-/** Inserts an item into a sorted list of at most {@link LISTED_MAX}. */
-function keepFirst<T>(list: T[], item: T, compare: (a: T, b: T) => number): void {
+/** Inserts an item into a sorted list of at most `limit` items. */
+function keepFirst<T>(list: T[], item: T, limit: number, compare: (a: T, b: T) => number): void {
   const at = list.findLastIndex((other) => compare(other, item) <= 0) + 1;
-  if (at === LISTED_MAX) return;
+  if (at === limit) return;
   list.splice(at, 0, item);
-  list.length = Math.min(list.length, LISTED_MAX);
+  list.length = Math.min(list.length, limit);
 }
 
-export function* listWatches(watchable: WatchableStore): Sliced<Page<WatchesResponse>> {
+export function* listWatches(watchable: WatchableStore, limit: number): Sliced<Page<WatchesResponse>> {
   const byRange = new Map<string, WatchedRange>();
   let watchers = 0;
   // The set changes between slices. The bound ends the walk even if watchers keep arriving.
@@ -42,7 +42,12 @@ export function* listWatches(watchable: WatchableStore): Sliced<Page<WatchesResp
   const ranges: WatchedRange[] = [];
   let seen = 0;
   for (const range of byRange.values()) {
-    keepFirst(ranges, range, (a, b) => b.behind - a.behind || b.watchers - a.watchers);
+    keepFirst(
+      ranges,
+      range,
+      limit > 0 ? limit : LISTED_MAX,
+      (a, b) => b.behind - a.behind || b.watchers - a.watchers,
+    );
     if (++seen % ITEMS_PER_STEP === 0) yield;
   }
   return { ranges, watchers, rangeCount: byRange.size };
@@ -53,7 +58,7 @@ export function* listLeases({ lessor, store }: StateMachine): Sliced<Page<Leases
   const total = lessor.count;
   let seen = 0;
   for (const { id, ttl, items } of lessor.all()) {
-    keepFirst(largest, { id, grantedTtl: ttl, keys: items.size }, (a, b) => b.keys - a.keys);
+    keepFirst(largest, { id, grantedTtl: ttl, keys: items.size }, LISTED_MAX, (a, b) => b.keys - a.keys);
     if (++seen === total) break;
     if (seen % ITEMS_PER_STEP === 0) yield;
   }
