@@ -2,7 +2,7 @@
 # The steps that take too long for each commit. They run every night, and before a release.
 
 EXTENDED=(
-  extended-tests extended-interop consumers extended-console extended-package extended-mixed rpcs
+  extended-tests extended-interop consumers extended-console firefox extended-package extended-mixed rpcs
   deploy aged netns extended-backup slopes diagnostics extended-chaos mistakes
   extended-power cost bounds
 )
@@ -41,6 +41,13 @@ step_extended-package() {
 }
 
 step_extended-console() { test_console blind commands locks-and-users on-call-changes outage sessions slow-requests transfer values; }
+
+# The main paths of both pages in a second browser.
+step_firefox() {
+  need_system
+  need_packages firefox-esr
+  npm test -- --all tests/features/firefox/
+}
 
 # Slow requests, traces and profiles, with a real Kubernetes API server. One file at a time, because load changes what is slow.
 step_diagnostics() {
