@@ -6,7 +6,7 @@ import { equalBytes } from '../../base/stdx/index.js';
 import type { KeyValue } from '../../rpc/wire/index.js';
 import { BATCH_ITEMS_DEFAULT, batchesOf } from '../key-file/index.js';
 import { leaseChecker } from '../transfer/index.js';
-import { CHANGE_OVERHEAD_BYTES, PLAN_BYTES_DEFAULT, PLAN_TRIES } from './limits.js';
+import { CHANGE_OVERHEAD_BYTES, PAGE_KEYS, PLAN_BYTES_DEFAULT, PLAN_TRIES } from './limits.js';
 import { isCompacted, type KeyRange, type Past, sideBySide, storedPast, type UndoClient } from './past.js';
 
 /** The undo cannot be planned. `message` is for the user. */
@@ -29,6 +29,8 @@ export interface UndoOptions {
   readonly operationsMax?: number;
   /** The most memory that the plan may take. */
   readonly bytesMax?: number;
+  /** Is told now and then how many keys the plan has compared. */
+  readonly onCompared?: (keys: number) => void;
 }
 
 export interface UndoChange {
@@ -104,8 +106,9 @@ async function planOnce(
   const changes: UndoChange[] = [];
   const skipped: UndoChange[] = [];
   const changedSince: UndoChange[] = [];
-  let bytes = 0;
+  let [bytes, compared] = [0, 0];
   for await (const [then, now, later] of sideBySide(states.map((state) => state.keys(range)))) {
+    if (++compared % PAGE_KEYS === 0) options.onCompared?.(compared);
     checkDescent(then, now, past.revision);
     if (after !== undefined) checkDescent(later, now, after.revision);
     const mistaken = after === undefined ? now : later;

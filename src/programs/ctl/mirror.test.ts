@@ -32,6 +32,36 @@ test('a mirror reads all pages at one revision, and watches from the next, altho
   assert.deepEqual(asked, [0, 11, 11, 11, 12]);
 });
 
+test('a mirror shows how far its initial copy is, and erases that before it watches', async () => {
+  const shown: unknown[] = [];
+  let pages = 0;
+  const range = async ({ countOnly }: RangeRequest) => ({
+    header: { revision: 5 },
+    count: 2,
+    kvs: countOnly ? [] : [{ key: Buffer.from(`k${++pages}`), value: Buffer.from('v') }],
+    more: pages < 2,
+  });
+  const watch = () => ({
+    send: () => shown.push('watch'),
+    cancel() {},
+    async *[Symbol.asyncIterator]() {
+      yield { events: [], canceled: true, compactRevision: 0, cancelReason: 'enough' };
+    },
+  });
+  const client = { rpc: { kv: { range, put: async () => ({}) }, watch } } as unknown as RpcClient;
+  const options = {
+    prefix: 'k',
+    targetPrefix: 'k',
+    operationsMax: 128,
+    extraKeys: 'keep',
+    progress: { show: (...step: unknown[]) => void shown.push(step), clear: () => void shown.push('clear') },
+    note() {},
+    report() {},
+  } as const;
+  await assert.rejects(new Mirror(client, client, options).run(0), /enough/);
+  assert.deepEqual(shown, [['copying', 0], ['copying', 0.5], 'clear', 'watch']);
+});
+
 test('a mirror retries overload with the same request', async () => {
   const sent: number[] = [];
   const range = async () => ({

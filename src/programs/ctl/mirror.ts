@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BATCH_ITEMS_DEFAULT, batchesOf, isSizeRefusal, sendInParts } from '../../admin/key-file/index.js';
 import { FIRST_PAGE_KEYS, readPage, type Scan, TOOL_PAGE } from '../../admin/transfer/index.js';
+import type { Progress } from '../../base/platform/index.js';
 import {
   decodeLatin1,
   decodeLossless,
@@ -45,6 +46,8 @@ export interface MirrorOptions {
   readonly operationsMax: number | undefined;
   /** What an initial copy does if the destination has keys that the source lacks. */
   readonly extraKeys: 'refuse' | 'keep' | 'prune';
+  /** Shows how far the initial copy is. */
+  readonly progress?: Progress | undefined;
   readonly note: (line: string) => void;
   /** Called periodically with the number of keys written so far. */
   readonly report: (keys: number) => void;
@@ -72,7 +75,10 @@ export class Mirror {
   async run(revision: number): Promise<void> {
     const timer = setInterval(() => this.#options.report(this.#written), REPORT_MS);
     try {
-      this.#resumeRevision = revision > 1 ? revision : (await this.#copyState()) + 1;
+      this.#resumeRevision =
+        revision > 1
+          ? revision
+          : (await this.#copyState().finally(() => this.#options.progress?.clear())) + 1;
       await this.#follow(this.#resumeRevision);
     } catch (error) {
       if (hasReason(error, 'HISTORY_CHANGED')) this.#giveUp(AFTER_RESTORE);
@@ -98,12 +104,16 @@ export class Mirror {
   async #copyState(): Promise<number> {
     const span = spanOfPrefix(this.#prefix);
     // A source that is not there at the start is probably a wrong address, so this call is not retried.
-    const { header } = await this.#source.rpc.kv.range({ ...rangeOfSpan(span), countOnly: true });
+    const { header, count } = await this.#source.rpc.kv.range({ ...rangeOfSpan(span), countOnly: true });
     const { revision, clusterId } = header!;
     if (this.#options.extraKeys === 'refuse') await this.#refuseExtraKeys(revision);
     if (this.#options.extraKeys === 'prune') await this.#prune(revision, clusterId);
-    for await (const kvs of this.#pages('source', span, { revision }))
+    let copied = 0;
+    for await (const kvs of this.#pages('source', span, { revision })) {
+      if (count > 0) this.#options.progress?.show('copying', copied / count);
       await this.#writeAll(kvs.map((kv) => this.#changeOf(kv, EventType.PUT)));
+      copied += kvs.length;
+    }
     return revision;
   }
 
@@ -142,12 +152,18 @@ export class Mirror {
   async *#extraKeys(revision: number): AsyncGenerator<Uint8Array[]> {
     const atSource = ({ key }: KeyValue) =>
       Buffer.concat([this.#prefix, key.subarray(this.#targetPrefix.length)]);
+    let checked = 0;
     try {
       // The destination is read as it is now, so that a compaction there does no harm.
       for await (const there of this.#pages('destination', spanOfPrefix(this.#targetPrefix), {
         keysOnly: true,
       })) {
         if (there.length === 0) continue;
+        checked += there.length;
+        this.#options.progress?.show(
+          'checking the destination',
+          `${checked} ${checked === 1 ? 'key' : 'keys'}`,
+        );
         const extra = new Map(there.map((kv) => [decodeLatin1(atSource(kv)), kv.key]));
         const first = atSource(there[0]!);
         const span = {

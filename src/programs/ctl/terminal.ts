@@ -48,26 +48,26 @@ export class Terminal {
     return (this.#lines ??= new InputLines(this.input));
   }
 
-  get #errors(): NodeJS.WritableStream {
+  get errors(): NodeJS.WritableStream {
     return this.#streams.errors;
   }
 
   /** Writes one diagnostic line to standard error. */
   note(line: string): void {
-    this.#errors.write(`${withoutPasswords(withoutSecretWords(line, this.commandLine))}\n`);
+    this.errors.write(`${withoutPasswords(withoutSecretWords(line, this.commandLine))}\n`);
   }
 
   /** Returns a line for the progress of long steps, if errors go to a terminal. */
   openProgress(): Progress | undefined {
-    return (this.#errors as { isTTY?: boolean }).isTTY === true ? new StepProgress(this.#errors) : undefined;
+    return (this.errors as { isTTY?: boolean }).isTTY === true ? new StepProgress(this.errors) : undefined;
   }
 
   /** A progress bar, from 0 to 1, if errors go to a terminal. */
   showProgress(part: number): void {
-    if ((this.#errors as { isTTY?: boolean }).isTTY !== true) return;
+    if ((this.errors as { isTTY?: boolean }).isTTY !== true) return;
     const done = Math.round(part * PROGRESS_WIDTH);
     const bar = '='.repeat(done).padEnd(PROGRESS_WIDTH, '-');
-    this.#errors.write(`\r[${bar}] ${(part * 100).toFixed(0).padStart(3)}%${part === 1 ? '\n' : ''}`);
+    this.errors.write(`\r[${bar}] ${(part * 100).toFixed(0).padStart(3)}%${part === 1 ? '\n' : ''}`);
   }
 
   /** Returns the next line of input, or undefined after the last. */
@@ -108,7 +108,7 @@ export class Terminal {
   ): Promise<ProgramEnd> {
     const { spawn } = await import('node:child_process');
     const [name, ...args] = program;
-    const outputs = [this.output, this.#errors];
+    const outputs = [this.output, this.errors];
     const fds = outputs.map((stream) => (stream as { fd?: number }).fd ?? ('pipe' as const));
     let child: ChildProcess;
     try {
@@ -119,7 +119,7 @@ export class Terminal {
     }
     if (child.pid !== undefined) onStart?.(child.pid);
     child.stdout?.on('data', (piece) => this.output.write(piece));
-    child.stderr?.on('data', (piece) => this.#errors.write(piece));
+    child.stderr?.on('data', (piece) => this.errors.write(piece));
     return new Promise((resolve) => {
       child.on('error', (error) => resolve({ code: 1, problem: startProblem(name!, error) }));
       child.on('close', (code, signal) => {

@@ -36,20 +36,27 @@ export const find: Command = {
       return hit.inKey ? shown(call, hit.key) : `${shown(call, hit.key)}\t${shown(call, hit.excerpt)}`;
     };
     const limit = call.number('limit');
-    let found = 0;
-    for (let page = await inspector.search({ ...request, limit }); ;) {
-      for (const hit of page.hits) call.output.line(lineOf(hit));
-      call.output.flush();
-      found += page.hits.length;
-      const { next, revision, restricted } = page;
-      if (next.length > 0 && (limit === 0 || found < limit)) {
+    let page = await inspector.search({ ...request, limit });
+    const { total } = page;
+    const progress = call.terminal.openProgress();
+    let [found, scanned] = [0, 0];
+    try {
+      for (;;) {
+        if (page.hits.length > 0) progress?.clear();
+        for (const hit of page.hits) call.output.line(lineOf(hit));
+        call.output.flush();
+        found += page.hits.length;
+        scanned += page.scanned;
+        const { next, revision } = page;
+        if (next.length === 0 || (limit !== 0 && found >= limit)) break;
+        progress?.show('searching', scanned / total);
         page = await inspector.search({ ...request, start: next, revision, limit: limit && limit - found });
-        continue;
       }
-      if (next.length > 0) call.terminal.note('The search stopped at --limit.');
-      noteIfRestricted(call, restricted);
-      break;
+    } finally {
+      progress?.clear();
     }
+    if (page.next.length > 0) call.terminal.note('The search stopped at --limit.');
+    noteIfRestricted(call, page.restricted);
     // As with grep, the exit code tells whether anything was found.
     if (found === 0) throw new CommandError('');
   },

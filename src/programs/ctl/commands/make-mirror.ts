@@ -69,14 +69,22 @@ export const makeMirror: Command = {
     const extraKeys = extraKeysOf(call);
     const source = await call.connect();
     const target = await connectTo(call, destination);
+    const progress = call.terminal.openProgress();
     try {
       const mirror = new Mirror(source, target, {
         prefix: call.text('prefix'),
         targetPrefix: targetPrefix(call),
         operationsMax: call.isGiven('max-txn-ops') ? Math.max(1, call.number('max-txn-ops')) : undefined,
         extraKeys,
-        note: (line) => call.terminal.note(line),
-        report: (keys) => call.say(String(keys)),
+        progress,
+        note(line) {
+          progress?.clear();
+          call.terminal.note(line);
+        },
+        report(keys) {
+          progress?.clear();
+          call.say(String(keys));
+        },
       });
       await call.terminal.beforeSignalEnds(mirror.run(call.number('rev')), () => mirror.noteStopping());
     } finally {

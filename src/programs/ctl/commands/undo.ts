@@ -49,7 +49,7 @@ export const undo: Command = {
   async run(call) {
     const request = requestOf(call);
     const { rpc } = await call.connect();
-    const progress = new StepProgress();
+    const progress = new StepProgress(call.terminal.errors);
     const plan = await planFor({ call, rpc, range: request.range, progress }, request)
       .catch((error: unknown) =>
         Promise.reject(error instanceof UndoError ? new CommandError(error.message) : error),
@@ -72,12 +72,13 @@ export const undo: Command = {
 
 /** The plan holds every value that it writes, so a compaction at the prompt does not harm it. */
 function planFor(sources: Sources, request: UndoRequest): Promise<DatedPlan> {
-  const { rpc } = sources;
+  const { rpc, progress } = sources;
   const { range, goal } = request;
+  const options = { ...request, onCompared: (keys: number) => progress.show('comparing', `${keys} keys`) };
   if (goal.kind !== 'span') {
     return withPast(sources, goal, async (past) => ({
       time: await past.time(),
-      ...(await planUndo(rpc, range, past, request)),
+      ...(await planUndo(rpc, range, past, options)),
     }));
   }
   // Revision 1 is the empty store, and revision 0 would select the present.
@@ -85,7 +86,7 @@ function planFor(sources: Sources, request: UndoRequest): Promise<DatedPlan> {
   return withPast(sources, { kind: 'revision', revision: goal.last }, (after) =>
     withPast(sources, { kind: 'revision', revision }, async (before) => ({
       time: await before.time(),
-      ...(await planRevert(rpc, systemClock, range, { before, after }, request)),
+      ...(await planRevert(rpc, systemClock, range, { before, after }, options)),
     })),
   );
 }

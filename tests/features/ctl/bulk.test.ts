@@ -1,0 +1,73 @@
+/** Commands that go through many keys: they show how far they are, and do not keep what they have printed. */
+import assert from 'node:assert/strict';
+import { Readable, Writable } from 'node:stream';
+import { test } from 'node:test';
+import { runCtl } from '../../../src/programs/ctl/run-ctl.js';
+import { Terminal } from '../../../src/programs/ctl/terminal.js';
+import { connect } from '../../../src/programs/exports/client.js';
+import { type RunningServer, startServer } from '../../../src/programs/exports/server.js';
+
+const KEYS = 3000;
+const ERASE = '\r\x1b[K';
+
+async function filledServer(): Promise<RunningServer> {
+  const server = await startServer({ memory: true });
+  await using client = connect(server.endpoints[0]!);
+  for (let from = 0; from < KEYS; from += 100) {
+    const success = Array.from({ length: 100 }, (_, i) => ({
+      requestPut: { key: Buffer.from(`k${from + i}`), value: Buffer.alloc(100, 'v') },
+    }));
+    await client.rpc.kv.txn({ success });
+  }
+  return server;
+}
+
+/** Runs a command whose errors go to a terminal. `screen` has both outputs in the order of their writes. */
+async function run({ endpoints }: RunningServer, line: string, onWrite = (_text: string): void => {}) {
+  let screen = '';
+  const stream = (): Writable =>
+    new Writable({
+      write(chunk, _encoding, done) {
+        screen += chunk;
+        onWrite(String(chunk));
+        done();
+      },
+    });
+  const errors = Object.assign(stream(), { isTTY: true });
+  const env = { ETCDCTL_ENDPOINTS: endpoints.join(), ETCDCTL_COMMAND_TIMEOUT: '60s' };
+  const terminal = new Terminal({ input: Readable.from([]), output: stream(), errors }, env);
+  const code = await runCtl(line.split(' '), terminal, 'quoinctl');
+  return { code, screen };
+}
+
+/** What remains of a screen once its progress lines have been erased. */
+const remaining = (screen: string): string =>
+  screen
+    .split('\n')
+    .map((line) => line.split(ERASE).at(-1))
+    .join('\n');
+
+test('find shows its progress, and erases it before each key', async () => {
+  await using server = await filledServer();
+  const { screen } = await run(server, 'find k');
+  assert.match(screen, /searching: \d+%/);
+  assert.equal(remaining(screen).match(/^k\d+$/gm)?.length, KEYS);
+  assert.doesNotMatch(remaining(screen), /searching/);
+});
+
+test('undo shows its progress while it compares the keys', async () => {
+  await using server = await filledServer();
+  const { code, screen } = await run(server, 'undo --prefix k --to-revision=30 --dry-run');
+  assert.equal(code, 0);
+  assert.match(screen, /comparing: \d+ keys/);
+  assert.doesNotMatch(remaining(screen), /comparing/);
+});
+
+test('make-mirror shows its progress before it follows the changes, and erases it before an error', async () => {
+  await using server = await filledServer();
+  await run(server, 'put copy/extra v');
+  const mirror = `make-mirror --prefix=k --dest-prefix=copy/ ${server.endpoints[0]}`;
+  const refused = await run(server, mirror);
+  assert.match(refused.screen, /checking the destination: 1 key/);
+  assert.match(remaining(refused.screen), /^Error: the destination has 1 key/);
+});
