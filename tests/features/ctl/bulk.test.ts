@@ -71,3 +71,16 @@ test('make-mirror shows its progress before it follows the changes, and erases i
   assert.match(refused.screen, /checking the destination: 1 key/);
   assert.match(remaining(refused.screen), /^Error: the destination has 1 key/);
 });
+
+test('get --stream prints each piece as it arrives, and says if the output is incomplete', async () => {
+  await using server = await filledServer();
+  const whole = await run(server, 'get --prefix k');
+  const writes: string[] = [];
+  const streamed = await run(server, 'get --prefix k --stream', (text) => writes.push(text));
+  assert.deepEqual(streamed, whole);
+  assert.ok(writes.length > 1);
+  await run(server, `put l ${'v'.repeat(1_000_000)}`);
+  const cut = await run(server, 'get k m --stream --max-recv-bytes=900000');
+  assert.equal(cut.code, 1);
+  assert.match(cut.screen, /^k0\n.*The output is incomplete: it ends after \d+ keys/s);
+});

@@ -8,7 +8,7 @@ import {
   SortTarget,
 } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Command, option, refuseSurplus } from '../command.js';
+import { badArguments, type Call, type Command, option, refuseSurplus } from '../command.js';
 import { checkOneRange, keyRange } from '../key-range.js';
 import { rangeView } from '../print/kv-views.js';
 
@@ -57,7 +57,7 @@ export const get: Command = {
     const request = rangeRequest(call);
     const client = await call.connect();
     const response = await (call.is('stream')
-      ? streamedRange(client, request, call.number('command-timeout'))
+      ? streamedRange(call, client, request)
       : client.rpc.kv.range(request, { requireLeader: !request.serializable }));
     if (call.is('count-only') && call.format !== 'fields') {
       throw badArguments('--count-only is only for `--write-out=fields`');
@@ -70,19 +70,32 @@ export const get: Command = {
   },
 };
 
-/** Merges the streamed pieces as protobuf does, which yields the response of `Range`. */
-async function streamedRange(
-  { rpc }: RpcClient,
-  request: RangeRequest,
-  timeoutMs: number,
-): Promise<RangeResponse> {
+/**
+ * Merges the streamed pieces as protobuf does, which yields the response of `Range`. In the simple format, the keys are printed as they
+ * arrive, and are left out of it. The other formats begin with the header, which arrives last.
+ */
+async function streamedRange(call: Call, { rpc }: RpcClient, request: RangeRequest): Promise<RangeResponse> {
+  // A terminal would hold up the stream until its time limit.
+  const printsPieces = call.format === 'simple' && !(call.terminal.output as { isTTY?: boolean }).isTTY;
+  const options = { timeoutMs: call.number('command-timeout'), requireLeader: !request.serializable };
   let { header, more, count } = RangeResponse.create({});
   const kvs: KeyValue[] = [];
-  for await (const piece of rpc.rangeStream(request, { timeoutMs, requireLeader: !request.serializable })) {
-    for (const kv of piece.kvs) kvs.push(kv);
-    header = piece.header ?? header;
-    more ||= piece.more;
-    count = piece.count || count;
+  let printed = 0;
+  try {
+    for await (const piece of rpc.rangeStream(request, options)) {
+      if (printsPieces) {
+        call.print(rangeView(piece, call.is('print-value-only')));
+        printed += piece.kvs.length;
+      } else {
+        for (const kv of piece.kvs) kvs.push(kv);
+      }
+      header = piece.header ?? header;
+      more ||= piece.more;
+      count = piece.count || count;
+    }
+  } catch (error) {
+    if (printed > 0) call.terminal.note(`The output is incomplete: it ends after ${printed} keys.`);
+    throw error;
   }
   return { header, kvs, more, count };
 }
