@@ -6,6 +6,6 @@
  */
 export { BATCH_ITEMS_DEFAULT, batchesOf, isSizeRefusal, sendInParts } from './batches.js';
 export { relocate, sharedPrefixOf } from './prefixes.js';
-export { FILE_PROBLEMS, type FileProblem, KeyFileError } from './problems.js';
+export { FILE_PROBLEMS, type FileProblem, hasPosition, KeyFileError } from './problems.js';
 export { type KeyFile, readKeyFile } from './read.js';
 export { FILE_FORMATS, type FileEntry, type FileFormat, KeyFileWriter } from './write.js';

@@ -19,6 +19,13 @@ function written(format: 'text' | 'base64'): string {
   );
 }
 
+test('a file that would not fit into a string is refused with advice', () => {
+  assert.throws(() => readKeyFile(new Uint8Array(2 ** 29)), {
+    problem: 'too-large',
+    message: /^The file is too large/,
+  });
+});
+
 for (const format of FILE_FORMATS) {
   test(`the ${format} format keeps every byte and lease, in any encoding`, () => {
     const text = written(format);

@@ -5,6 +5,8 @@ export const FILE_PROBLEMS = {
   empty: 'The file is empty.',
   encoding:
     'The file is not text in UTF-8, or in UTF-16 with a byte order mark. If it is a complete export, save it as UTF-8.',
+  'too-large':
+    'The file is too large: an import takes less than 512 MiB. Export and import longer prefixes one by one.',
   'cut-off': 'The file ends before its JSON is complete. It was probably cut off.',
   'trailing-comma': 'JSON allows no comma before the closing {detail}.',
   syntax: 'This is not valid JSON: {detail} was not expected here.',
@@ -32,6 +34,10 @@ export const FILE_PROBLEMS = {
 
 export type FileProblem = keyof typeof FILE_PROBLEMS;
 
+/** False for a problem of the whole file. */
+export const hasPosition = (problem: FileProblem): boolean =>
+  problem !== 'encoding' && problem !== 'too-large';
+
 const DETAIL_CHARACTERS_MAX = 60;
 
 export class KeyFileError extends Error {
@@ -51,7 +57,7 @@ export class KeyFileError extends Error {
     const column = offset - lineStart + 1;
     const isLong = found.length > DETAIL_CHARACTERS_MAX;
     const detail = printable(isLong ? `${found.slice(0, DETAIL_CHARACTERS_MAX)}…` : found);
-    const position = problem === 'encoding' ? '' : `line ${line}, column ${column}: `;
+    const position = hasPosition(problem) ? `line ${line}, column ${column}: ` : '';
     super(`${position}${FILE_PROBLEMS[problem].replace('{detail}', () => detail)}`);
     this.problem = problem;
     this.line = line;

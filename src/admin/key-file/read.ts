@@ -14,6 +14,9 @@ export interface KeyFile {
 
 type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
 
+/** A file is parsed as one string, and V8 has no longer one. */
+const FILE_BYTES_MAX = 2 ** 29 - 24;
+
 const TEXT_FIELDS = ['key', 'keyBase64', 'value', 'valueBase64', 'lease'];
 const BASE64_FIELDS = /^(?:key|value|lease|version|(?:create|mod)(?:_r|R)evision)$/;
 /** Valid base64 that a person has more likely typed as text: any word, number or path, or else only a common word. */
@@ -23,6 +26,7 @@ const RELEASED_START = /^\{"kvs":\[\n\{"key":"/;
 
 /** With `isBase64`, text in "kvs" is decoded even if it looks like plain text. Throws {@link KeyFileError}. */
 export function readKeyFile(bytes: Uint8Array, isBase64 = false): KeyFile {
+  if (bytes.length > FILE_BYTES_MAX) throw new KeyFileError('too-large', '', 0);
   const text = fileText(bytes);
   if (text === undefined) throw new KeyFileError('encoding', '', 0);
   return new Reader(text, isBase64).file();

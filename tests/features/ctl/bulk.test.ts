@@ -1,11 +1,14 @@
 /** Commands that go through many keys: they show how far they are, and do not keep what they have printed. */
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { test } from 'node:test';
 import { runCtl } from '../../../src/programs/ctl/run-ctl.js';
 import { Terminal } from '../../../src/programs/ctl/terminal.js';
 import { connect } from '../../../src/programs/exports/client.js';
 import { type RunningServer, startServer } from '../../../src/programs/exports/server.js';
+import { tempDir } from '../../support/harness/index.js';
 
 const KEYS = 3000;
 const ERASE = '\r\x1b[K';
@@ -70,6 +73,15 @@ test('make-mirror shows its progress before it follows the changes, and erases i
   const refused = await run(server, mirror);
   assert.match(refused.screen, /checking the destination: 1 key/);
   assert.match(remaining(refused.screen), /^Error: the destination has 1 key/);
+});
+
+test('import shows that it reads its file', async () => {
+  await using server = await startServer({ memory: true });
+  const path = join(tempDir('import'), 'keys.json');
+  writeFileSync(path, '{');
+  const { screen } = await run(server, `import ${path}`);
+  assert.match(screen, /reading the file/);
+  assert.match(remaining(screen), /^Error: /);
 });
 
 test('get --stream prints each piece as it arrives, and says if the output is incomplete', async () => {

@@ -6,6 +6,7 @@ import { BATCH_KEYS_MAX, type ChangeRow, type Comparison } from '../../../src/ad
 import {
   batchesOf,
   type FileEntry,
+  hasPosition,
   type KeyFile,
   KeyFileError,
   readKeyFile,
@@ -217,7 +218,7 @@ function PrefixFields(props: {
 
 function BadFile(props: { readonly error: KeyFileError; readonly onBase64: () => void }): JSX.Element {
   const position = () =>
-    props.error.problem === 'encoding'
+    !hasPosition(props.error.problem)
       ? ''
       : t('file.position', { line: count(props.error.line), column: count(props.error.column) });
   return (

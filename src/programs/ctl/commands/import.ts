@@ -96,12 +96,16 @@ async function fileOf(call: Call): Promise<KeyFile> {
   const bytes = await (path === '-' ? call.terminal.readAll() : readFile(path)).catch((error) => {
     throw new CommandError(`${path}: ${fileProblem(error)}`);
   });
+  const progress = call.terminal.openProgress();
   try {
+    progress?.show('reading the file');
     return readKeyFile(bytes, call.is('base64'));
   } catch (error) {
     if (!(error instanceof KeyFileError)) throw error;
     const hint = error.problem === 'maybe-text' ? ' If it is base64, use --base64.' : '';
     throw new CommandError(`${path}: ${error.message}${hint}`);
+  } finally {
+    progress?.clear();
   }
 }
 
