@@ -6,6 +6,10 @@ import { ByteWriter } from '../../../base/stdx/index.js';
 export class RangePage {
   /** The most KeyValues to append. Further keys are only counted. */
   keysMax = Number.POSITIVE_INFINITY;
+  /** If set, it receives the key of the KeyValue that reaches {@link keysMax}. */
+  lastKey: ByteWriter | undefined = undefined;
+  /** If false, the interval ends with that KeyValue. */
+  countsRest = true;
   /** No KeyValue is started after this many bytes. */
   readonly bytesMax: number;
   /** The most keys to visit, including deleted ones. */

@@ -4,7 +4,7 @@
  * happen, and the range sees the transaction's writes.
  */
 
-import { attempt, type ByteWriter, type Loading, type PieceWriter } from '../../../base/stdx/index.js';
+import { attempt, ByteWriter, type Loading, type PieceWriter } from '../../../base/stdx/index.js';
 import { Loads } from '../loads.js';
 import type { RangeReader } from './range.js';
 import type { RangePage } from './range-page.js';
@@ -30,6 +30,9 @@ export class RangeRun {
   readonly #parts: () => RangedParts;
   readonly #reader: RangeReader;
   readonly #sorted: SortedRange | undefined;
+  /** Only for a page of a past revision: its last key, and its count if the page before has left that. */
+  readonly #lastKey: ByteWriter | undefined;
+  readonly #knownCount: number | undefined;
   #count = 0;
   #remaining: number;
 
@@ -39,6 +42,10 @@ export class RangeRun {
     this.#reader = parts().reader;
     this.query = query;
     if (needsSelection(query)) this.#sorted = this.#reader.sorted(query);
+    if (isPastPage(query, parts())) {
+      this.#lastKey = new ByteWriter(64);
+      this.#knownCount = this.#reader.restCounts.take(query);
+    }
     this.#remaining = query.keysMax;
   }
 
@@ -60,6 +67,8 @@ export class RangeRun {
     const sorted = this.#sorted;
     let isOver = false;
     page.keysMax = this.#remaining;
+    page.lastKey = this.#lastKey;
+    page.countsRest = this.#knownCount === undefined;
     const read = (): void => {
       if (sorted === undefined) this.#reader.page(this.query, page, out, pieces);
       else isOver = sorted.step(page, out, pieces);
@@ -82,7 +91,8 @@ export class RangeRun {
     this.#count += page.count;
     this.#remaining -= page.appended;
     if (page.isLast) {
-      endPages(query, this.#count);
+      endPages(query, this.#knownCount ?? this.#count);
+      if (this.#lastKey !== undefined) this.#reader.restCounts.note(query, this.#lastKey.view());
       return true;
     }
     query.keyBuf = page.nextKey.finish();
@@ -101,6 +111,11 @@ export class RangeRun {
   }
 }
 
+function isPastPage(query: RangeQuery, { revision, isWriting }: RangedParts): boolean {
+  const isPast = query.revision > 0 && query.revision < revision && !isWriting;
+  return isPast && query.limit > 0 && !query.countOnly && !needsSelection(query);
+}
+
 function endPages(query: RangeQuery, count: number): void {
   query.count = count;
   query.more = !query.countOnly && query.limit > 0 && count > query.limit;
@@ -113,13 +128,15 @@ export function beginRange(
   page: RangePage,
   out: ByteWriter,
 ): RangeRun | undefined {
-  const { reader, revision, isWriting } = parts();
-  const isSorted = needsSelection(query);
+  const present = parts();
+  const { reader, revision, isWriting } = present;
+  const needsRun = needsSelection(query) || isPastPage(query, present);
   let loading: Loading;
-  if (isSorted) {
+  if (needsRun) {
     if (!reader.isReadable(query)) return undefined;
   } else {
     page.keysMax = query.keysMax;
+    page.lastKey = undefined;
     loading = attempt(() => reader.page(query, page, out));
     if (query.status !== 'ok') return undefined;
     if (page.isLast) {
@@ -130,7 +147,7 @@ export function beginRange(
   const own = query.copy();
   if (own.revision <= 0 && !isWriting) own.revision = revision;
   const run = new RangeRun(parts, own);
-  if (!isSorted) {
+  if (!needsRun) {
     run.addPage(page, loading);
     return run;
   }

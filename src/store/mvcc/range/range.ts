@@ -11,9 +11,11 @@ import type { StoreState } from '../state.js';
 import { RangePage } from './range-page.js';
 import { hasFilter, needsSelection, passesFilter, type RangeQuery } from './range-query.js';
 import { NEWEST, NO_RECORD, RangeRecords } from './range-records.js';
+import { RestCounts } from './rest-counts.js';
 import { SortedRange } from './sorted-range.js';
 
 export class RangeReader {
+  readonly restCounts = new RestCounts();
   readonly #state: StoreState;
   readonly #interval: Interval;
   readonly #records: RangeRecords;
@@ -148,12 +150,15 @@ export class RangeReader {
           if (isFull || visits++ >= page.visitsMax) return;
           const ref = records.visible(id);
           if (ref === NO_RECORD) continue;
-          if (appended < page.keysMax) {
-            this.#append(ref, query, out, pieces);
-            appended++;
-            isFull = (pieces?.bytes ?? out.len) + records.runBytes - bytesBefore >= page.bytesMax;
-          }
+          const isWanted = appended < page.keysMax;
+          if (isWanted) this.#append(ref, query, out, pieces);
           count++;
+          if (!isWanted) continue;
+          isFull = (pieces?.bytes ?? out.len) + records.runBytes - bytesBefore >= page.bytesMax;
+          if (++appended < page.keysMax || page.lastKey === undefined) continue;
+          index.copyKey(id, page.lastKey);
+          page.isLast = !page.countsRest;
+          if (page.isLast) return;
         }
       }
       page.isLast = true;
