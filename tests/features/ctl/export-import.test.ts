@@ -87,8 +87,10 @@ test('an import writes below another prefix, and never guesses the old one', asy
   assert.match((await ctl('--dest-prefix=/dst/')).stderr, /needs the prefix that it replaces.*"\/src\/a\/"/);
   assert.match((await ctl('/src/')).stderr, /with --dest-prefix also the prefix/);
   assert.match((await ctl('/src/a/x', '--dest-prefix=/dst/')).stderr, /"\/src\/a\/y" does not begin with/);
+  assert.match((await ctl('/src/', '--dest-prefix=')).stderr, /--dest-prefix is empty.*--no-dest-prefix/);
+  assert.match((await ctl('/src/', '--dest-prefix=/dst/', '--no-dest-prefix')).stderr, /choose one/);
   assert.deepEqual(await client.keys(), []);
   assert.match((await ctl('/src/', '--dest-prefix=/dst/')).stdout, /^create "\/dst\/a\/x"/);
-  await ctl('/src/a/', '--dest-prefix=');
+  await ctl('/src/a/', '--no-dest-prefix');
   assert.deepEqual(await client.keys(), ['/dst/a/x', '/dst/a/y', 'x', 'y']);
 });

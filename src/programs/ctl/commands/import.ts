@@ -42,6 +42,7 @@ export const importCommand: Command = {
   example: 'import --dry-run keys.json',
   flags: [
     option('dest-prefix', 'string', '', 'Prefix that replaces the prefix operand in every key of the file'),
+    option('no-dest-prefix', 'bool', false, 'Remove the prefix operand from every key of the file'),
     option('dry-run', 'bool', false, 'List every change, and make none'),
     option('yes', 'bool', false, 'Make the changes without asking for confirmation', 'y'),
     option(
@@ -78,11 +79,18 @@ export const importCommand: Command = {
   },
 };
 
+const isRelocating = (call: Call): boolean => call.isGiven('dest-prefix') || call.is('no-dest-prefix');
+
 function checkArguments(call: Call): void {
-  if (call.args.length === 0 || call.args.length > (call.isGiven('dest-prefix') ? 2 : 1))
+  if (call.args.length === 0 || call.args.length > (isRelocating(call) ? 2 : 1))
     throw badArguments(
       'import needs one argument, the file, and with --dest-prefix also the prefix to replace',
     );
+  if (call.text('dest-prefix') !== '' && call.is('no-dest-prefix'))
+    throw badArguments('--dest-prefix and --no-dest-prefix cannot be set at the same time, choose one');
+  // An unset shell variable must not move the keys to the top level.
+  if (isRelocating(call) && call.text('dest-prefix') === '' && !call.is('no-dest-prefix'))
+    throw badArguments('--dest-prefix is empty. To remove the prefix from the keys, use --no-dest-prefix');
   if (call.args[0] === '-' && !call.is('yes') && !call.is('dry-run'))
     throw badArguments('an import from standard input needs --yes or --dry-run');
   if (!['skip', 'detach'].includes(call.text('gone-leases')))
@@ -111,12 +119,13 @@ async function fileOf(call: Call): Promise<KeyFile> {
 
 /** The old prefix is never guessed, because a file does not say which prefix was exported. */
 function relocated(call: Call, file: KeyFile): KeyFile {
-  if (!call.isGiven('dest-prefix')) return file;
+  if (!isRelocating(call)) return file;
   const shown = (name: string): string => shownBytes(encodeLossless(name));
   const from = call.args[1];
   if (from === undefined) {
+    const flag = call.is('no-dest-prefix') ? '--no-dest-prefix' : '--dest-prefix';
     throw badArguments(
-      `--dest-prefix needs the prefix that it replaces as an argument after the file, such as ${shown(sharedPrefixOf(file.entries))}`,
+      `${flag} needs the prefix that it replaces as an argument after the file, such as ${shown(sharedPrefixOf(file.entries))}`,
     );
   }
   const result = relocate(file.entries, from, call.text('dest-prefix'));
