@@ -1,11 +1,11 @@
 /**
  * The file format of `export` and `import`. The console's page and `quoinctl` both read and write it with this code.
  * Start with `read.ts` and `write.ts`. `json.ts` is a parser that reports where a mistake is, `problems.ts` has the
- * error messages, `prefixes.ts` gives the keys another prefix, and `batches.ts` splits them into batches that the
+ * error messages, `pieces.ts` cuts a large file, `prefixes.ts` gives the keys another prefix, and `batches.ts` splits them into batches that the
  * cluster accepts.
  */
 export { BATCH_ITEMS_DEFAULT, batchesOf, isSizeRefusal, sendInParts } from './batches.js';
 export { relocate, sharedPrefixOf } from './prefixes.js';
 export { FILE_PROBLEMS, type FileProblem, hasPosition, KeyFileError } from './problems.js';
-export { type KeyFile, readKeyFile } from './read.js';
+export { type KeyFile, readKeyFile, streamKeyFile } from './read.js';
 export { FILE_FORMATS, type FileEntry, type FileFormat, KeyFileWriter } from './write.js';

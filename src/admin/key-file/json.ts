@@ -1,6 +1,6 @@
 /** Parses JSON into nodes that know their position. `JSON.parse` gives none, rounds lease IDs and hides repeated fields. */
 import { printParseErrorCode, visit } from 'jsonc-parser';
-import { type FileProblem, KeyFileError } from './problems.js';
+import { type FileProblem, KeyFileError, positionIn } from './problems.js';
 
 export type JsonNode = { readonly at: number } & (
   | { readonly kind: 'object'; readonly fields: Map<string, JsonNode> }
@@ -20,7 +20,7 @@ export function parseJson(text: string): JsonNode {
   let name = '';
   const add = (node: JsonNode): void => {
     const parent = open.at(-1);
-    if (open.length > DEPTH_MAX) throw new KeyFileError('too-deep', text, node.at);
+    if (open.length > DEPTH_MAX) throw new KeyFileError('too-deep', positionIn(text, node.at));
     if (parent?.kind === 'object') parent.fields.set(name, node);
     else (parent?.kind === 'list' ? parent.items : documents).push(node);
     if (!('text' in node)) open.push(node);
@@ -42,7 +42,7 @@ export function parseJson(text: string): JsonNode {
         const parent = open.at(-1);
         name = property;
         if (parent?.kind === 'object' && parent.fields.has(name))
-          throw new KeyFileError('repeated-field', text, at, `"${name}"`);
+          throw new KeyFileError('repeated-field', positionIn(text, at), `"${name}"`);
       },
       onError: (code, at, length) => {
         throw errorAt(text, at, at + length, printParseErrorCode(code));
@@ -56,7 +56,7 @@ export function parseJson(text: string): JsonNode {
 /** Explains why the token from `at` to `end` was refused. */
 function errorAt(text: string, at: number, end: number, code: string): KeyFileError {
   const error = (problem: FileProblem, detail = '', offset = at) =>
-    new KeyFileError(problem, text, offset, detail);
+    new KeyFileError(problem, positionIn(text, offset), detail);
   const [before, token] = [text.slice(0, at).trimEnd(), text.slice(at, end)];
   const isAfterEnd = code === 'EndOfFileExpected';
   if (before === '' && token === '') return error('empty');

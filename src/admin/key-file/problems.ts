@@ -5,8 +5,7 @@ export const FILE_PROBLEMS = {
   empty: 'The file is empty.',
   encoding:
     'The file is not text in UTF-8, or in UTF-16 with a byte order mark. If it is a complete export, save it as UTF-8.',
-  'too-large':
-    'The file is too large: an import takes less than 512 MiB. Export and import longer prefixes one by one.',
+  'too-large': 'The file is too large to be read at once. Save it as UTF-8, and use "quoinctl import".',
   'cut-off': 'The file ends before its JSON is complete. It was probably cut off.',
   'trailing-comma': 'JSON allows no comma before the closing {detail}.',
   syntax: 'This is not valid JSON: {detail} was not expected here.',
@@ -40,21 +39,32 @@ export const hasPosition = (problem: FileProblem): boolean =>
 
 const DETAIL_CHARACTERS_MAX = 60;
 
+/** Both count from 1. */
+export interface Position {
+  readonly line: number;
+  readonly column: number;
+}
+
+export const START: Position = { line: 1, column: 1 };
+
+export function positionIn(text: string, offset: number): Position {
+  let [line, lineStart] = [1, 0];
+  for (let at = text.indexOf('\n'); at >= 0 && at < offset; at = text.indexOf('\n', at + 1)) {
+    line++;
+    lineStart = at + 1;
+  }
+  return { line, column: offset - lineStart + 1 };
+}
+
 export class KeyFileError extends Error {
   override readonly name = 'KeyFileError';
   readonly problem: FileProblem;
-  /** Both count from 1. */
   readonly line: number;
   readonly column: number;
   readonly detail: string;
+  readonly #found: string;
 
-  constructor(problem: FileProblem, text: string, offset: number, found = '') {
-    let [line, lineStart] = [1, 0];
-    for (let at = text.indexOf('\n'); at >= 0 && at < offset; at = text.indexOf('\n', at + 1)) {
-      line++;
-      lineStart = at + 1;
-    }
-    const column = offset - lineStart + 1;
+  constructor(problem: FileProblem, { line, column }: Position, found = '') {
     const isLong = found.length > DETAIL_CHARACTERS_MAX;
     const detail = printable(isLong ? `${found.slice(0, DETAIL_CHARACTERS_MAX)}…` : found);
     const position = hasPosition(problem) ? `line ${line}, column ${column}: ` : '';
@@ -63,5 +73,10 @@ export class KeyFileError extends Error {
     this.line = line;
     this.column = column;
     this.detail = detail;
+    this.#found = found;
+  }
+
+  movedTo(position: Position): KeyFileError {
+    return new KeyFileError(this.problem, position, this.#found);
   }
 }

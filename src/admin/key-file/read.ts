@@ -1,7 +1,8 @@
 /** Reads both formats of an export, and the JSON of `etcdctl get` and of the gateway. Where a file is ambiguous, it stops. */
 import { decodeBase64, decodeLossless, fileText } from '../../base/stdx/index.js';
 import { type JsonNode, parseJson } from './json.js';
-import { type FileProblem, KeyFileError } from './problems.js';
+import { PieceCutter } from './pieces.js';
+import { type FileProblem, KeyFileError, type Position, positionIn, START } from './problems.js';
 import { BINARY, type FileEntry } from './write.js';
 
 export interface KeyFile {
@@ -14,8 +15,8 @@ export interface KeyFile {
 
 type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
 
-/** A file is parsed as one string, and V8 has no longer one. */
-const FILE_BYTES_MAX = 2 ** 29 - 24;
+/** A piece is parsed as one string, and V8 has no longer one. */
+const PIECE_BYTES_MAX = 2 ** 29 - 24;
 
 const TEXT_FIELDS = ['key', 'keyBase64', 'value', 'valueBase64', 'lease'];
 const BASE64_FIELDS = /^(?:key|value|lease|version|(?:create|mod)(?:_r|R)evision)$/;
@@ -26,17 +27,42 @@ const RELEASED_START = /^\{"kvs":\[\n\{"key":"/;
 
 /** With `isBase64`, text in "kvs" is decoded even if it looks like plain text. Throws {@link KeyFileError}. */
 export function readKeyFile(bytes: Uint8Array, isBase64 = false): KeyFile {
-  if (bytes.length > FILE_BYTES_MAX) throw new KeyFileError('too-large', '', 0);
-  const text = fileText(bytes);
-  if (text === undefined) throw new KeyFileError('encoding', '', 0);
-  return new Reader(text, isBase64).file();
+  return new Reader(isBase64).last(bytes);
+}
+
+/** Like {@link readKeyFile}, but passes the entries to `take` piece by piece. A later piece can still make the file invalid. */
+export async function streamKeyFile(
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  isBase64: boolean,
+  take: (entries: readonly FileEntry[]) => void,
+  cutter = new PieceCutter(),
+): Promise<Omit<KeyFile, 'entries'>> {
+  const reader = new Reader(isBase64);
+  for await (const chunk of chunks) {
+    for (const piece of cutter.push(chunk)) take(reader.next(piece, cutter.head!));
+    checkSize(cutter.last());
+  }
+  const { entries, ...facts } = reader.last(cutter.last());
+  take(entries);
+  return facts;
+}
+
+function checkSize(piece: Uint8Array): void {
+  if (piece.length > PIECE_BYTES_MAX) throw new KeyFileError('too-large', START);
+}
+
+function textOf(piece: Uint8Array): string {
+  checkSize(piece);
+  const text = fileText(piece);
+  if (text === undefined) throw new KeyFileError('encoding', START);
+  return text;
 }
 
 /** The place of a mistake helps only in a file that is meant as an export, and not in YAML, CSV or a snapshot. */
 function unlessOtherForm(error: KeyFileError, text: string): KeyFileError {
   const isObject = /^\s*(\{|$)/.test(text);
   const isMeant = isObject && (/"(keys|kvs|header)"/.test(text) || /^(cut-off|empty)$/.test(error.problem));
-  return isMeant || error.problem === 'too-deep' ? error : new KeyFileError('other-form', text, 0);
+  return isMeant || error.problem === 'too-deep' ? error : new KeyFileError('other-form', START);
 }
 
 function parsed(text: string): JsonNode {
@@ -48,17 +74,59 @@ function parsed(text: string): JsonNode {
 }
 
 class Reader {
-  readonly #text: string;
   readonly #isBase64: boolean;
+  readonly #seen = new Set<string>();
+  #text = '';
+  /** Where the entries of this piece begin: in its text, and in the file. */
+  #origin = { inPiece: START, inFile: START };
+  /** What the first piece shows about the whole file. */
+  #first: { readonly isResult: boolean; readonly doubted: RegExp; readonly entry: Position } | undefined;
+  #hasValue = false;
+  #hasLease = false;
 
-  constructor(text: string, isBase64: boolean) {
-    this.#text = text;
+  constructor(isBase64: boolean) {
     this.#isBase64 = isBase64;
   }
 
-  file(): KeyFile {
-    const root = this.#object(parsed(this.#text));
-    const [keys, kvs, more] = ['keys', 'kvs', 'more'].map((name) => root.fields.get(name));
+  /** Reads a piece of {@link PieceCutter} other than the last. */
+  next(piece: Uint8Array, head: Uint8Array): FileEntry[] {
+    const { entries } = this.#read(piece);
+    const headText = textOf(head);
+    // The piece's last two characters stand for one comma of the file.
+    const inFile = this.#inFile(positionIn(this.#text, this.#text.length - 1));
+    this.#origin = { inPiece: positionIn(headText, headText.length), inFile };
+    return entries;
+  }
+
+  last(piece: Uint8Array): KeyFile {
+    const { entries, root } = this.#read(piece);
+    const [isText, more] = [root.fields.has('keys'), root.fields.get('more')];
+    if (!isText && !this.#hasValue) throw new KeyFileError('keys-only', this.#first!.entry);
+    return {
+      entries,
+      omitsLeases: !isText && !this.#first!.isResult && !this.#hasLease,
+      isPartial: more?.kind === 'literal' && more.text === 'true',
+    };
+  }
+
+  #inFile({ line, column }: Position): Position {
+    const { inPiece, inFile } = this.#origin;
+    const columns = line === inPiece.line ? inFile.column - inPiece.column : 0;
+    return { line: line + inFile.line - inPiece.line, column: column + columns };
+  }
+
+  #read(piece: Uint8Array): { entries: FileEntry[]; root: ObjectNode } {
+    this.#text = textOf(piece);
+    try {
+      const root = this.#object(parsed(this.#text));
+      return { root, entries: this.#entries(root) };
+    } catch (error) {
+      throw error instanceof KeyFileError ? error.movedTo(this.#inFile(error)) : error;
+    }
+  }
+
+  #entries(root: ObjectNode): FileEntry[] {
+    const [keys, kvs] = ['keys', 'kvs'].map((name) => root.fields.get(name));
     const hasHeader = root.fields.get('header')?.kind === 'object';
     const list = keys ?? kvs;
     if (list === undefined) this.#fail(hasHeader ? 'no-keys' : 'shape', root);
@@ -66,23 +134,21 @@ class Reader {
     if (list.kind !== 'list') this.#fail('shape', list);
     if (list.items.length === 0) this.#fail('no-keys', list);
     const nodes = list.items.map((item) => this.#object(item));
-    const isResult = hasHeader || nodes.some(({ fields }) => fields.has('mod_revision'));
-    const doubted = isResult || this.#isReleasedExport(nodes) ? COMMON_WORD : WORD_OR_PATH;
-    const seen = new Set<string>();
-    const entries = nodes.map((node) => {
+    if (this.#first === undefined) {
+      const isResult = hasHeader || nodes.some(({ fields }) => fields.has('mod_revision'));
+      const doubted = isResult || this.#isReleasedExport(nodes) ? COMMON_WORD : WORD_OR_PATH;
+      this.#first = { isResult, doubted, entry: positionIn(this.#text, nodes[0]!.at) };
+    }
+    const { doubted } = this.#first;
+    return nodes.map((node) => {
       const entry = keys === undefined ? this.#base64Entry(node, doubted) : this.#textEntry(node);
       if (entry.key === '') this.#fail('empty-key', node);
-      if (seen.has(entry.key)) this.#fail('repeated-key', node, `"${entry.key}"`);
-      seen.add(entry.key);
+      if (this.#seen.has(entry.key)) this.#fail('repeated-key', node, `"${entry.key}"`);
+      this.#seen.add(entry.key);
+      this.#hasValue ||= node.fields.has('value');
+      this.#hasLease ||= entry.lease !== undefined;
       return entry;
     });
-    if (keys === undefined && !nodes.some(({ fields }) => fields.has('value')))
-      this.#fail('keys-only', nodes[0]!);
-    return {
-      entries,
-      omitsLeases: keys === undefined && !isResult && !entries.some(({ lease }) => lease),
-      isPartial: more?.kind === 'literal' && more.text === 'true',
-    };
   }
 
   #isReleasedExport(nodes: readonly ObjectNode[]): boolean {
@@ -146,7 +212,7 @@ class Reader {
   }
 
   #fail(problem: FileProblem, { at }: JsonNode, detail = ''): never {
-    throw new KeyFileError(problem, this.#text, at, detail);
+    throw new KeyFileError(problem, positionIn(this.#text, at), detail);
   }
 }
 

@@ -4,7 +4,15 @@
  * `move.ts` copies and renames keys. Start with `write.ts`, which writes a key only if it has not changed since it was
  * read.
  */
-export { compareEntries, entryOf, fileEntryOf, type KeyEntry, putEntries, readKeys } from './entries.js';
+export {
+  type Compared,
+  compareEntries,
+  entryOf,
+  fileEntryOf,
+  type KeyEntry,
+  putEntries,
+  readKeys,
+} from './entries.js';
 export { applyMoves, type Move, planMoves } from './move.js';
 export { FIRST_PAGE_KEYS, type PageSize, readPage, type Scan, type ScanPage, TOOL_PAGE } from './scan.js';
 export {

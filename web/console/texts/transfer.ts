@@ -5,7 +5,7 @@ const CHINESE_FILE_PROBLEMS: Readonly<Record<FileProblem, string>> = {
   empty: '文件是空的。',
   encoding:
     '该文件不是 UTF-8 文本，也不是带字节顺序标记的 UTF-16 文本。如果它是完整的导出文件，请以 UTF-8 保存。',
-  'too-large': '文件太大：导入的文件必须小于 512 MiB。请按更长的前缀逐个导出和导入。',
+  'too-large': '文件太大，无法一次读入。请将它保存为 UTF-8，并使用“quoinctl import”。',
   'cut-off': 'JSON 尚未结束，文件就结束了，它可能被截断了。',
   'trailing-comma': 'JSON 不允许在结尾的 {detail} 之前有逗号。',
   syntax: '这不是有效的 JSON：此处不应出现 {detail}。',

@@ -1,15 +1,17 @@
 /** `import`: writes the keys of a file, after showing what would change. */
-import { readFile } from 'node:fs/promises';
+import { createReadStream, statSync } from 'node:fs';
 import {
   batchesOf,
+  type FileEntry,
   type KeyFile,
   KeyFileError,
-  readKeyFile,
   relocate,
   sendInParts,
   sharedPrefixOf,
+  streamKeyFile,
 } from '../../../admin/key-file/index.js';
 import {
+  type Compared,
   compareEntries,
   entryOf,
   fitsWithGuard,
@@ -22,6 +24,7 @@ import { CommandError } from '../../tool/command-error.js';
 import { fileProblem } from '../../tool/file-problem.js';
 import { mayHaveBeenWritten, splitNote } from '../batch-reports.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
+import { EntrySpool } from '../entry-spool.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { shownBytes, shownChange } from '../print/shown-bytes.js';
 
@@ -31,11 +34,18 @@ const PREVIEW_VALUE_BYTES = 40;
 /** No usable cluster has a request limit this low. */
 const ALWAYS_FITTING_BYTES = 512;
 
-interface Planned extends KeyEntry {
+/** It has no key and no value, because all of those may not fit into the memory. */
+interface Planned {
   readonly kind: 'create' | 'change' | 'skip';
+  /** Its place in the spool. */
+  readonly piece: number;
+  readonly at: number;
+  readonly bytes: number;
   readonly modRevision: number;
-  readonly line: string;
 }
+
+type Change = KeyEntry & { readonly modRevision: number };
+type FileFacts = Omit<KeyFile, 'entries'> & { readonly keyCount: number };
 
 export const importCommand: Command = {
   operands: '<file> [prefix]  (- is standard input, and needs --yes or --dry-run)',
@@ -61,21 +71,20 @@ export const importCommand: Command = {
   ],
   async run(call) {
     checkArguments(call);
-    const file = relocated(call, await fileOf(call));
+    using spool = new EntrySpool();
+    const file = await read(call, spool);
     const { rpc } = await call.connect();
-    const planned = await plan(call, rpc, file);
-    const batches = batchesFor(
-      call,
-      planned.filter(({ kind }) => kind !== 'skip'),
-    );
-    preview(call, file, planned, batches.length);
+    const planned = await plan(call, rpc, spool);
+    const changes = planned.filter(({ kind }) => kind !== 'skip');
+    const batches = batchesOf(changes, call.number('max-txn-ops'), ({ bytes }) => bytes);
+    summarize(call, file, planned, batches.length);
     if (batches.length === 0 || call.is('dry-run')) return;
     if (!call.is('yes')) {
       call.terminal.note('Make these changes? [y/N]');
       if (!/^\s*y(es)?\s*$/i.test((await call.terminal.readLine()) ?? ''))
         throw new CommandError('nothing was changed: answer y, or use --yes');
     }
-    await write(call, rpc, batches);
+    await write(call, rpc, spool, batches);
   },
 };
 
@@ -99,73 +108,92 @@ function checkArguments(call: Call): void {
   if (call.format !== 'simple') throw new CommandError(`${call.format} not supported as output format`, 4);
 }
 
-async function fileOf(call: Call): Promise<KeyFile> {
-  const path = call.args[0]!;
-  const bytes = await (path === '-' ? call.terminal.readAll() : readFile(path)).catch((error) => {
-    throw new CommandError(`${path}: ${fileProblem(error)}`);
-  });
+async function* chunksOf(call: Call, path: string): AsyncGenerator<Uint8Array> {
   const progress = call.terminal.openProgress();
   try {
-    progress?.show('reading the file');
-    return readKeyFile(bytes, call.is('base64'));
+    const size = path === '-' ? 0 : statSync(path).size;
+    let done = 0;
+    const input = path === '-' ? call.terminal.input : createReadStream(path);
+    for await (const chunk of input as AsyncIterable<Uint8Array>) {
+      done += chunk.length;
+      progress?.show('reading the file', size > 0 ? done / size : undefined);
+      yield chunk;
+    }
   } catch (error) {
-    if (!(error instanceof KeyFileError)) throw error;
-    const hint = error.problem === 'maybe-text' ? ' If it is base64, use --base64.' : '';
-    throw new CommandError(`${path}: ${error.message}${hint}`);
+    throw new CommandError(`${path}: ${fileProblem(error)}`);
   } finally {
     progress?.clear();
   }
 }
 
-/** The old prefix is never guessed, because a file does not say which prefix was exported. */
-function relocated(call: Call, file: KeyFile): KeyFile {
-  if (!isRelocating(call)) return file;
-  const shown = (name: string): string => shownBytes(encodeLossless(name));
-  const from = call.args[1];
-  if (from === undefined) {
+/** Checks the whole file before anything is compared or written. */
+async function read(call: Call, spool: EntrySpool): Promise<FileFacts> {
+  const [path = '', from] = call.args;
+  const shared: FileEntry[] = [];
+  let keyCount = 0;
+  const facts = await streamKeyFile(chunksOf(call, path), call.is('base64'), (entries) => {
+    keyCount += entries.length;
+    shared.push({ key: sharedPrefixOf(entries), value: '' });
+    spool.add(from === undefined ? entries : relocated(entries, from, call.text('dest-prefix')));
+  }).catch((error) => {
+    if (!(error instanceof KeyFileError)) throw error;
+    const hint = error.problem === 'maybe-text' ? ' If it is base64, use --base64.' : '';
+    throw new CommandError(`${path}: ${error.message}${hint}`);
+  });
+  // The old prefix is never guessed, because a file does not say which prefix was exported.
+  if (isRelocating(call) && from === undefined) {
     const flag = call.is('no-dest-prefix') ? '--no-dest-prefix' : '--dest-prefix';
     throw badArguments(
-      `${flag} needs the prefix that it replaces as an argument after the file, such as ${shown(sharedPrefixOf(file.entries))}`,
+      `${flag} needs the prefix that it replaces as an argument after the file, such as ${shownKey(sharedPrefixOf(shared))}`,
     );
   }
-  const result = relocate(file.entries, from, call.text('dest-prefix'));
-  if ('entries' in result) return { ...file, ...result };
-  const problem =
-    result.problem === 'empty' ? 'would get an empty name' : `does not begin with ${shown(from)}`;
-  throw new CommandError(`the key ${shown(result.key)} ${problem}. Nothing was changed.`);
+  return { ...facts, keyCount };
 }
 
-function batchesFor<T extends KeyEntry>(call: Call, entries: readonly T[]): T[][] {
-  return batchesOf(entries, call.number('max-txn-ops'), bytesOf);
+const shownKey = (key: string): string => shownBytes(encodeLossless(key));
+
+function relocated(entries: readonly FileEntry[], from: string, to: string): readonly FileEntry[] {
+  const result = relocate(entries, from, to);
+  if ('entries' in result) return result.entries;
+  const problem =
+    result.problem === 'empty' ? 'would get an empty name' : `does not begin with ${shownKey(from)}`;
+  throw new CommandError(`the key ${shownKey(result.key)} ${problem}. Nothing was changed.`);
 }
 
 /** The key is sent twice, because each write has a comparison. */
 const bytesOf = ({ key, value }: KeyEntry): number => 2 * key.length + value.length;
 
-async function plan(call: Call, rpc: WriteClient, file: KeyFile): Promise<Planned[]> {
+function changeOf(entry: KeyEntry, { current, isLeaseGone }: Compared): string {
+  const values = current
+    ? shownChange(current.value, entry.value, PREVIEW_VALUE_BYTES)
+    : shownBytes(entry.value, PREVIEW_VALUE_BYTES);
+  if (isLeaseGone) return `${values} (without its lease, which has ended)`;
+  return entry.lease ? `${values} (with its lease)` : values;
+}
+
+/** Compares the entries with the cluster, and prints the changes. */
+async function plan(call: Call, rpc: WriteClient, spool: EntrySpool): Promise<Planned[]> {
   const progress = call.terminal.openProgress();
   const planned: Planned[] = [];
-  const batches = batchesFor(call, file.entries.map(entryOf));
   try {
-    for (const [done, batch] of batches.entries()) {
-      progress?.show('comparing', done / batches.length);
-      for (const [at, { kind, current, isLeaseGone }] of (await compareEntries(rpc, batch)).entries()) {
-        if (kind === 'equal') continue;
-        const entry = { ...batch[at]!, modRevision: current?.modRevision ?? 0 };
-        if (isLeaseGone && call.text('gone-leases') === 'skip') {
-          planned.push({ ...entry, kind: 'skip', line: 'its lease has ended' });
-          continue;
-        }
-        const values = current
-          ? shownChange(current.value, entry.value, PREVIEW_VALUE_BYTES)
-          : shownBytes(entry.value, PREVIEW_VALUE_BYTES);
-        const lease = isLeaseGone
-          ? ' (without its lease, which has ended)'
-          : entry.lease
-            ? ' (with its lease)'
-            : '';
-        planned.push({ ...entry, kind, line: values + lease });
+    for (let piece = 0; piece < spool.pieceCount; piece++) {
+      const entries = spool.entriesOf(piece).map(entryOf);
+      const compared: Compared[] = [];
+      for (const batch of batchesOf(entries, call.number('max-txn-ops'), bytesOf)) {
+        progress?.show('comparing', (piece + compared.length / entries.length) / spool.pieceCount);
+        for (const each of await compareEntries(rpc, batch)) compared.push(each);
       }
+      for (const [at, each] of compared.entries()) {
+        if (each.kind === 'equal') continue;
+        const entry = entries[at]!;
+        const kind = each.isLeaseGone && call.text('gone-leases') === 'skip' ? 'skip' : each.kind;
+        planned.push({ kind, piece, at, bytes: bytesOf(entry), modRevision: each.current?.modRevision ?? 0 });
+        if (planned.length > PREVIEW_KEYS && !call.is('dry-run')) continue;
+        progress?.clear();
+        const change = kind === 'skip' ? 'its lease has ended' : changeOf(entry, each);
+        call.output.line(`${kind} ${shownBytes(entry.key)}: ${change}`);
+      }
+      call.output.flush();
     }
   } finally {
     progress?.clear();
@@ -173,14 +201,12 @@ async function plan(call: Call, rpc: WriteClient, file: KeyFile): Promise<Planne
   return planned;
 }
 
-function preview(call: Call, file: KeyFile, planned: readonly Planned[], transactions: number): void {
-  const shown = call.is('dry-run') ? planned : planned.slice(0, PREVIEW_KEYS);
-  for (const { kind, key, line } of shown) call.output.line(`${kind} ${shownBytes(key)}: ${line}`);
-  if (shown.length < planned.length)
-    call.say(`... and ${planned.length - shown.length} more, which --dry-run lists`);
+function summarize(call: Call, file: FileFacts, planned: readonly Planned[], transactions: number): void {
+  if (planned.length > PREVIEW_KEYS && !call.is('dry-run'))
+    call.say(`... and ${planned.length - PREVIEW_KEYS} more, which --dry-run lists`);
   const countOf = (wanted: Planned['kind']): number => planned.filter(({ kind }) => kind === wanted).length;
   call.say(
-    `${countOf('create')} to create, ${countOf('change')} to change, ${file.entries.length - planned.length} equal.`,
+    `${countOf('create')} to create, ${countOf('change')} to change, ${file.keyCount - planned.length} equal.`,
   );
   if (countOf('skip') > 0)
     call.say(`Skipped: ${countOf('skip')}. --gone-leases=detach imports such keys without a lease.`);
@@ -192,8 +218,7 @@ function preview(call: Call, file: KeyFile, planned: readonly Planned[], transac
 }
 
 /** Only the cluster knows its request limit, so the largest entry is tried before the first is written. */
-async function refuseTooLarge(rpc: WriteClient, entries: readonly Planned[]): Promise<void> {
-  const largest = entries.reduce((one, other) => (bytesOf(other) > bytesOf(one) ? other : one));
+async function refuseTooLarge(rpc: WriteClient, largest: Change): Promise<void> {
   // The longest form of a lease stands in for that of any entry of nearly the same size.
   if (bytesOf(largest) <= ALWAYS_FITTING_BYTES || (await fitsWithGuard(rpc, { ...largest, lease: -1n })))
     return;
@@ -203,7 +228,16 @@ async function refuseTooLarge(rpc: WriteClient, entries: readonly Planned[]): Pr
 }
 
 /** An interruption waits for the transaction in flight, so that the report is exact. */
-async function write(call: Call, rpc: WriteClient, batches: readonly Planned[][]): Promise<void> {
+async function write(
+  call: Call,
+  rpc: WriteClient,
+  spool: EntrySpool,
+  batches: readonly Planned[][],
+): Promise<void> {
+  const load = ({ piece, at, modRevision }: Planned): Change => ({
+    ...entryOf(spool.entriesOf(piece)[at]!),
+    modRevision,
+  });
   const [progress, stop] = [call.terminal.openProgress(), call.terminal.stopSignal()];
   const total = batches.reduce((sum, batch) => sum + batch.length, 0);
   let [written, transactions] = [0, 0];
@@ -211,7 +245,7 @@ async function write(call: Call, rpc: WriteClient, batches: readonly Planned[][]
     new CommandError(
       `${why}. ${written} of ${total} keys were written${doubt}; run the command again to see the rest`,
     );
-  const put = async (batch: readonly Planned[]): Promise<void> => {
+  const put = async (batch: readonly Change[]): Promise<void> => {
     if (stop.aborted) throw stopped('the import was interrupted');
     progress?.show('importing', written / total);
     const { outcome } = await putEntries(rpc, batch, call.text('gone-leases') === 'detach');
@@ -221,8 +255,11 @@ async function write(call: Call, rpc: WriteClient, batches: readonly Planned[][]
     transactions++;
   };
   try {
-    await refuseTooLarge(rpc, batches.flat());
-    for (const batch of batches) await sendInParts(batch, ({ key }) => decodeLossless(key), put);
+    await refuseTooLarge(
+      rpc,
+      load(batches.flat().reduce((one, other) => (other.bytes > one.bytes ? other : one))),
+    );
+    for (const batch of batches) await sendInParts(batch.map(load), ({ key }) => decodeLossless(key), put);
   } catch (error) {
     if (!isEtcdError(error)) throw error;
     throw stopped(
