@@ -1,21 +1,15 @@
 /** `wal dump`: the entries of a stopped member's log. */
 
-import { DiskError } from '../../../base/platform/index.js';
+import { once } from 'node:events';
+import { fstatSync } from 'node:fs';
 import { printable } from '../../../base/stdx/index.js';
-import { NODE_CRC32 } from '../../../host/node/checksum.js';
-import { NodeDisk } from '../../../host/node/fs/disk.js';
-import type { EntryFormat } from '../../../member/server/index.js';
-import type { Entry } from '../../../raft/index.js';
-import { CorruptWalError } from '../../../store/storage/index.js';
-import { recoverWal } from '../../../store/storage/wal/recovery.js';
 import { CommandError } from '../../tool/command-error.js';
-import { arrayJson, jsonText, objectJson } from '../../tool/json.js';
+import { jsonText, objectJson } from '../../tool/json.js';
 import { Output } from '../../tool/output.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
 import { FOLDER_FLAGS, lockFolders, memberFolders } from '../data-dir/folders.js';
-import { ReadOnlyDisk } from '../data-dir/read-only-disk.js';
 import { describeEntry, ENTRY_KINDS, type EntryDescription } from '../log/entry-description.js';
-import { LogFormat } from '../log/entry-format.js';
+import { FinalLog } from '../log/final-log.js';
 import { checkFormat } from '../output.js';
 
 export const walDump: Command = {
@@ -38,61 +32,51 @@ export const walDump: Command = {
     if (unknown !== undefined) {
       throw badArguments(`unknown kind ${JSON.stringify(unknown)}: the kinds are ${ENTRY_KINDS.join(', ')}`);
     }
-    const { entries, format, problem } = await readEntries(call);
-    const all = entries.map((entry) => describeEntry(entry, format));
-    const words = all.filter(({ kind }) => kinds.length === 0 || kinds.includes(kind));
-    print(words, call.format);
-    if (problem !== undefined) throw new CommandError(problem);
+    const folders = await memberFolders(call.text('data-dir'), call.text('wal-dir'));
+    const lock = await lockFolders(folders, call, { isReader: true });
+    try {
+      await print(await FinalLog.read(folders.walDir, call.log.progress), call);
+    } finally {
+      await lock.release();
+    }
   },
 };
 
-interface FoundEntries {
-  readonly entries: readonly Entry[];
-  readonly format: EntryFormat;
-  readonly problem: string | undefined;
-}
-
-/** Reads the log's entries up to the first damage, if any. */
-async function readEntries(call: Call): Promise<FoundEntries> {
-  const folders = await memberFolders(call.text('data-dir'), call.text('wal-dir'));
-  const lock = await lockFolders(folders, call, { isReader: true });
-  const from = call.number('from');
-  const to = call.number('to') === 0 ? Number.POSITIVE_INFINITY : call.number('to');
-  const entries: Entry[] = [];
-  const format = new LogFormat();
-  try {
-    await recoverWal(new ReadOnlyDisk(new NodeDisk()), folders.walDir, NODE_CRC32, (records) => {
-      format.note(records);
-      call.log.progress?.show('reading the log', `${entries.length} entries`);
-      for (const entry of records.entries) {
-        // A later leader's entries replace what others had in that place.
-        while (entries.length > 0 && entries.at(-1)!.index >= entry.index) entries.pop();
-        if (entry.index >= from && entry.index <= to) entries.push(entry);
-      }
-    });
-    return { entries, format: format.present, problem: undefined };
-  } catch (error) {
-    if (error instanceof CorruptWalError || error instanceof DiskError)
-      return { entries, format: format.present, problem: error.message };
-    throw error;
-  } finally {
-    call.log.progress?.clear();
-    await lock.release();
-  }
-}
-
-function print(words: readonly EntryDescription[], format: string): void {
-  const out = new Output(process.stdout);
-  if (format === 'json') {
-    out.line(arrayJson(words.map(entryJson)));
-  } else {
-    for (const { index, term, kind, user, text } of words) {
-      out.line(
-        [index, term, kind, printable(text), ...(user === '' ? [] : [`by ${printable(user)}`])].join('\t'),
-      );
+/** Throws CommandError after the entries before any damage are printed. */
+async function print(log: FinalLog, call: Call): Promise<void> {
+  const { stdout } = process;
+  const [from, to, kinds] = [call.number('from'), call.number('to') || Infinity, call.list('kind')];
+  const isJson = call.format === 'json';
+  // The line would mix with the entries on the terminal, where a pipe usually ends too.
+  const progress = stdout.isTTY || fstatSync(stdout.fd).isFIFO() ? undefined : call.log.progress;
+  stdout.on('error', exitIfReaderHasLeft);
+  const out = new Output(stdout);
+  let printed = 0;
+  if (isJson) out.write('[');
+  const problem = await log.visit(async (entries, share) => {
+    for (const entry of entries) {
+      if (entry.index < from || entry.index > to) continue;
+      const words = describeEntry(entry, log.format);
+      if (kinds.length > 0 && !kinds.includes(words.kind)) continue;
+      if (isJson) out.write(printed++ === 0 ? '' : ',', entryJson(words));
+      else out.line(entryLine(words));
     }
-  }
+    progress?.show('printing the entries', share);
+    if (stdout.writableNeedDrain) await once(stdout, 'drain');
+  });
+  if (isJson) out.line(']');
   out.flush();
+  if (problem !== undefined) throw new CommandError(problem);
+}
+
+/** A reader such as `head` closes the pipe when it has seen enough. */
+function exitIfReaderHasLeft(error: NodeJS.ErrnoException): never {
+  if (error.code !== 'EPIPE') throw error;
+  process.exit(1);
+}
+
+function entryLine({ index, term, kind, user, text }: EntryDescription): string {
+  return [index, term, kind, printable(text), ...(user === '' ? [] : [`by ${printable(user)}`])].join('\t');
 }
 
 function entryJson({ index, term, kind, user, json }: EntryDescription): string {
