@@ -50,6 +50,15 @@ export class StepProgress implements Progress {
   }
 }
 
+/** Is told how many things a step has handled so far. */
+export type Counter = (count: number) => void;
+
+/** Shows a step whose total is not known, and returns the function that moves its line. */
+export function countedStep(progress: Progress | undefined, step: string, unit = 'records'): Counter {
+  progress?.show(step);
+  return (count) => progress?.show(step, `${count} ${unit}`);
+}
+
 /** Shows the elapsed time of work that does not report how far it is. */
 export async function withElapsedTime<T>(
   progress: Progress | undefined,

@@ -26,7 +26,7 @@ import { revisionHash, Tally } from './tally.js';
 /** The keys visited between two pauses. They take a fraction of a millisecond. */
 const LIVES_PER_SLICE = 4096;
 
-/** The records added between two reports of the index's size. */
+/** The records added between two reports of the index's size, or of the progress. */
 const RECORDS_PER_REPORT = 256;
 
 export interface StoreParts {
@@ -57,10 +57,10 @@ export class StoreBuilder {
    *
    * @throws CorruptStoreError if no store wrote the backend's records.
    */
-  static check(backend: Backend): void {
+  static check(backend: Backend, onRead?: (records: number) => void): void {
     const builder = new StoreBuilder(backend, { hashSeed: 1 });
     builder.postpone();
-    builder.addRest();
+    builder.addRest(onRead);
     builder.#marksIn(backend);
   }
 
@@ -96,14 +96,16 @@ export class StoreBuilder {
     this.onGrowth?.(this.#state.neededBytes, this.#state.log.end);
   }
 
-  /** Adds the backend's records that the builder does not have yet. */
-  addRest(): void {
+  /** Adds the backend's records that the builder does not have yet. `onRead` is told their number now and then. */
+  addRest(onRead?: (records: number) => void): void {
     this.#image?.finish();
     const from = new Uint8Array(REVISION_KEY_BYTES);
     putRevisionKey(from, 0, this.#state.revision + 1, 0, false);
     const isBegun = this.#image !== undefined;
+    let records = 0;
     this.#state.backend.scan('key', isBegun ? from : EMPTY_BYTES, undefined, (key, value) => {
       this.add(key, value);
+      if (++records % RECORDS_PER_REPORT === 0) onRead?.(records);
       return true;
     });
     if (isBegun) this.#checkRevisions();

@@ -70,9 +70,9 @@ export class Store extends ReadableStore {
    *
    * @throws CorruptStoreError if the backend holds something that no store wrote.
    */
-  restore(builder = this.builder()): void {
+  restore(builder = this.builder(), onRead?: (records: number) => void): void {
     assert(this.#state.log.end === 0, 'a store is restored before its first write');
-    builder.addRest();
+    builder.addRest(onRead);
     this.#adopt(builder);
   }
 

@@ -11,6 +11,7 @@ import { isFileProblem } from '../../../host/data-dir/takeover/inspect.js';
 import { DataDirInUseError, DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
 import type { Copy } from '../../../member/lifecycle/index.js';
 import { CommandError } from '../../tool/command-error.js';
+import { countedStep } from '../../tool/step-progress.js';
 import { renderTable } from '../../tool/table.js';
 import { badArguments, type Command } from '../command.js';
 import { type DataFacts, factsOf, incarnationFileOf } from '../data-dir/copy-facts.js';
@@ -37,8 +38,8 @@ export const copiesList: Command = {
       const inUse = await rowInUse(folders, progress);
       const copies: Row[] = [];
       for (const copy of await new FileCopies(folders).list()) {
-        progress?.show(`reading copy ${copy.name}`);
-        const facts = Object.entries(await factsOf(foldersOfCopy(folders, copy.name)));
+        const onRead = countedStep(progress, `reading copy ${copy.name}`);
+        const facts = Object.entries(await factsOf(foldersOfCopy(folders, copy.name), onRead));
         copies.push({ ...copy, ...Object.fromEntries(facts.filter(([, value]) => value !== undefined)) });
       }
       progress?.clear();
@@ -57,8 +58,7 @@ async function rowInUse(folders: MemberFolders, progress: Progress | undefined):
   const times = files.map((file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0);
   const row = { bytes: bytesOf(files), wallTime: Math.floor(Math.max(...times)) };
   if (await isRunning(folders)) return { ...row, ...(await incarnationFileOf(folders)) };
-  progress?.show('reading the data in use');
-  return { ...row, ...(await factsOf(folders)) };
+  return { ...row, ...(await factsOf(folders, countedStep(progress, 'reading the data in use'))) };
 }
 
 /** The lock is released at once, so that a list does not keep a member from starting. */

@@ -21,6 +21,7 @@ import {
 } from '../../../store/formats/index.js';
 import type { Cluster, Member } from '../../../store/membership/index.js';
 import { CommandError } from '../../tool/command-error.js';
+import { countedStep } from '../../tool/step-progress.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
 import { type EtcdQuota, etcdQuotaOf, etcdQuotaText } from '../data-dir/etcd-quota.js';
 import { FOLDER_FLAGS, memberFolders } from '../data-dir/folders.js';
@@ -60,7 +61,11 @@ export const exportDataDir: Command = {
       layoutOf(call.text('data-dir'), call.text('wal-dir')),
       call,
       async (from, snapDir, walDir) => {
-        const member = await StoppedMember.read(from, entries);
+        const member = await StoppedMember.read(
+          from,
+          entries,
+          countedStep(call.log.progress, 'reading the data directory'),
+        );
         try {
           writeEtcdFiles(member, exportOf(member, call), snapDir, walDir, call);
         } finally {

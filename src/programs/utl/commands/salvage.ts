@@ -44,11 +44,11 @@ export const salvage: Command = {
     const options = {
       entries: call.is('newest-log') ? 'all' : 'committed',
       disablesAuth: call.is('disable-auth'),
+      progress: call.log.progress,
     } as const;
     const lock = await lockFolders(folders, call, { isReader: true });
     try {
       const source = name === '' ? folders : foldersOfCopy(folders, (await findCopy(folders, name)).name);
-      call.log.progress?.show('reading the intact records');
       const report = await salvageMember(source, options, (records) =>
         writeSnapshotFile(records, path, call.log),
       );

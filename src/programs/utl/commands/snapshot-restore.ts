@@ -23,6 +23,7 @@ import type { Member } from '../../../store/membership/index.js';
 import { CorruptStoreError, StoreBuilder } from '../../../store/mvcc/index.js';
 import type { DataDir } from '../../../store/storage/index.js';
 import { CommandError } from '../../tool/command-error.js';
+import { countedStep } from '../../tool/step-progress.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
 import { withSnapshotOfDatabase } from '../data-dir/database-copy.js';
 import { restoreInto } from '../data-dir/restore-target.js';
@@ -149,20 +150,19 @@ async function restore(
         bumpFlags: (amount) => `--bump-revision=${amount} --mark-compacted`,
         log,
       });
-      log.progress?.show('checking the restored data');
     };
     log.log('info', 'restoring snapshot', fields);
     const source = openSnapshot(path, 'open');
     try {
       if (source.sizeBytes === 0) throw new CommandError(`${path} is empty. ${EMPTY_FILE_ADVICE}`);
       if (flags.skipHashCheck && isQuoinDatabase(source)) {
-        await fillDataDir(folders, start, (backend) =>
+        await fillDataDir(folders, start, log, (backend) =>
           withSnapshotOfDatabase(path, `${backend.path}.snapshot`, log, (file) => fill(file, backend)),
         );
       } else {
         const file = checkedBoltFile(source, flags.skipHashCheck ? 'skip' : 'required', log.progress);
         source.showReads(log.progress, 'restoring the records', bump === 0 ? 1 : 2);
-        await fillDataDir(folders, start, (backend) => fill(file, backend));
+        await fillDataDir(folders, start, log, (backend) => fill(file, backend));
       }
     } catch (error) {
       throw commandErrorOf(error);
@@ -213,13 +213,14 @@ function commandErrorOf(error: unknown): unknown {
 async function fillDataDir(
   folders: DataDir,
   start: FirstStart,
+  { progress }: LogSink,
   fill: (backend: Database) => Promise<void>,
 ): Promise<void> {
   const backend = await openDatabase(join(restoreFolder(folders), 'db'), { mayPack: () => true });
   try {
     await fill(backend);
     // Read the data as the server will, so that a failure shows now rather than at startup.
-    StoreBuilder.check(backend);
+    StoreBuilder.check(backend, countedStep(progress, 'checking the restored data'));
   } finally {
     await backend.close();
   }

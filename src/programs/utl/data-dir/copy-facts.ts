@@ -10,6 +10,7 @@ import {
   writeIncarnation,
 } from '../../../member/lifecycle/index.js';
 import type { Identity } from '../../../store/state-machine/index.js';
+import type { Counter } from '../../tool/step-progress.js';
 import type { MemberFolders } from './folders.js';
 import { type IntactLog, readIntactLog, StoppedMember } from './stopped-member.js';
 
@@ -23,11 +24,11 @@ export interface DataFacts extends Position {
 }
 
 /** Reads all the data. */
-export async function factsOf(folders: MemberFolders): Promise<DataFacts> {
+export async function factsOf(folders: MemberFolders, onRead?: Counter): Promise<DataFacts> {
   const { intact, state: log } = await readIntactLog(folders);
   const hasDatabase = isPresent(folders.backendPath);
   // Damaged files may trip any assertion.
-  const member = await StoppedMember.read(folders, log === 'sound' ? 'committed' : 'none').catch(
+  const member = await StoppedMember.read(folders, log === 'sound' ? 'committed' : 'none', onRead).catch(
     () => undefined,
   );
   await member?.close();

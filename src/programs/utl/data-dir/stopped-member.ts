@@ -31,6 +31,7 @@ import {
   Wal,
 } from '../../../store/storage/index.js';
 import { CommandError } from '../../tool/command-error.js';
+import { type Counter, countedStep } from '../../tool/step-progress.js';
 import type { Call } from '../command.js';
 import { entryFormatOf } from '../log/entry-format.js';
 import { lockFolders, type MemberFolders } from './folders.js';
@@ -75,8 +76,8 @@ export class StoppedMember {
     entries: EntryChoice = 'committed',
   ): Promise<StoppedMember> {
     const lock = await lockFolders(folders, call, { isReader: true });
-    call.log.progress?.show('reading the data directory');
-    return StoppedMember.read(folders, entries, lock).finally(() => call.log.progress?.clear());
+    const onRead = countedStep(call.log.progress, 'reading the data directory');
+    return StoppedMember.read(folders, entries, onRead, lock).finally(() => call.log.progress?.clear());
   }
 
   /**
@@ -86,6 +87,7 @@ export class StoppedMember {
   static async read(
     folders: MemberFolders,
     entries: EntryChoice,
+    onRead?: Counter,
     lock?: DataDirLock,
   ): Promise<StoppedMember> {
     let file: LmdbFileReader | undefined;
@@ -94,7 +96,7 @@ export class StoppedMember {
       file = openDatabase(folders.backendPath, log?.marker.index ?? 0);
       const records = file === undefined ? new MemoryBackend() : recordsOf(file);
       refuseForeignLog(folders, log, records);
-      const state = await restoreState(records, log, entries);
+      const state = await restoreState(records, log, entries, onRead);
       return new StoppedMember(state, log, file, lock);
     } catch (error) {
       file?.close();
@@ -165,10 +167,11 @@ export async function restoreState(
   base: BackendReader,
   log: Replay | undefined,
   choice: EntryChoice,
+  onRead?: Counter,
 ): Promise<Pick<StoppedMember, 'machine' | 'backend' | 'entriesLeftOut'>> {
   const backend = new OverlayBackend(base);
   const store = new Store(backend, { hashSeed: 1 });
-  store.restore();
+  store.restore(store.builder(), onRead);
   const identity = log?.metadata ?? readIdentity(base) ?? { clusterId: 0n, memberId: 0n };
   const header = new HeaderEncoder(identity.clusterId, identity.memberId);
   const machine = new StateMachine(store, new Cluster(), header, log?.metadata?.protocol ?? 'quoin');

@@ -8,6 +8,7 @@ import { SnapshotFileWriter } from '../../../store/formats/index.js';
 import type { BackendReader } from '../../../store/mvcc/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { fileProblem } from '../../tool/file-problem.js';
+import { countedStep } from '../../tool/step-progress.js';
 
 const RECORDS_PER_STEP = 10_000;
 const BYTES_PER_STEP = 4 * 1024 * 1024;
@@ -31,8 +32,8 @@ export function writeSnapshotFile(
   }
   try {
     const writer = new SnapshotFileWriter(view);
-    progress?.show('measuring the records');
-    while (!writer.measure(RECORDS_PER_STEP));
+    const onMeasured = countedStep(progress, 'measuring the records');
+    while (!writer.measure(RECORDS_PER_STEP)) onMeasured(writer.recordCount);
     const hash = createHash('sha256');
     let bytes = 0;
     const sink = (page: Uint8Array): void => {

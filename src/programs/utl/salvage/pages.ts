@@ -18,6 +18,7 @@ import {
   TREE_BYTES,
 } from '../../../host/node/lmdb/layout.js';
 import { type LmdbTree, treeAt } from '../../../host/node/lmdb/trees.js';
+import type { Counter } from '../../tool/step-progress.js';
 
 export interface PageRecord {
   readonly key: Uint8Array;
@@ -43,8 +44,11 @@ export class DamagedFile {
   readonly #fd: number;
   readonly #fileBytes: number;
   readonly #pageBytes: number;
+  readonly #onLeaf: Counter;
+  #leavesRead = 0;
 
-  constructor(path: string) {
+  constructor(path: string, onLeaf: Counter) {
+    this.#onLeaf = onLeaf;
     this.#fd = openSync(path, 'r');
     this.#fileBytes = fstatSync(this.#fd).size;
     const first = this.read(0, META_BYTES);
@@ -125,6 +129,7 @@ export class DamagedFile {
   }
 
   *#recordsOf(page: Uint8Array, number: number): Generator<Found> {
+    this.#onLeaf(++this.#leavesRead);
     let usedBytes = 0;
     for (const at of nodesOf(page)) {
       const node = at === undefined ? undefined : this.#nodeAt(page, number, at);

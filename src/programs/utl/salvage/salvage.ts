@@ -1,5 +1,6 @@
 /** Builds the best state that a damaged member's database and log allow, and says where it may be wrong. Changes no file. */
 
+import type { Progress } from '../../../base/platform/index.js';
 import { decodeLatin1, EMPTY_BYTES, encodeUtf8 } from '../../../base/stdx/index.js';
 import { isPresent } from '../../../host/data-dir/takeover/layout.js';
 import { type Entry, EntryKind } from '../../../raft/index.js';
@@ -8,6 +9,7 @@ import { raiseRevision } from '../../../store/formats/index.js';
 import type { BackendReader } from '../../../store/mvcc/index.js';
 import { MemoryBackend, OverlayBackend, type Replay } from '../../../store/storage/index.js';
 import { CommandError } from '../../tool/command-error.js';
+import { type Counter, countedStep } from '../../tool/step-progress.js';
 import type { MemberFolders } from '../data-dir/folders.js';
 import { type IntactLog, readIntactLog, refuseForeignLog, restoreState } from '../data-dir/stopped-member.js';
 import { entryFormatOf } from '../log/entry-format.js';
@@ -19,6 +21,7 @@ export interface SalvageOptions {
   readonly entries: 'committed' | 'all';
   /** Makes the snapshot open to everyone. */
   readonly disablesAuth: boolean;
+  readonly progress?: Progress | undefined;
 }
 
 /** Keys and names are in Latin-1. */
@@ -61,7 +64,8 @@ export async function salvageMember(
   const log = await readIntactLog(folders);
   const files: DamagedFile[] = [];
   try {
-    const database = bestDatabase(folders, log, files);
+    const onLeaf = countedStep(options.progress, 'reading the intact records', 'pages');
+    const database = bestDatabase(folders, log, files, onLeaf);
     if (database?.tables.meta.state === 'exact') refuseForeignLog(folders, log.intact, database);
     const { records, report } = await salvageState(database, log, options);
     use(records);
@@ -83,13 +87,14 @@ function bestDatabase(
   { backendPath }: MemberFolders,
   log: IntactLog,
   files: DamagedFile[],
+  onLeaf: Counter,
 ): SalvagedDatabase | undefined {
   const found: SalvagedDatabase[] = [];
   const isPerfect = (each: SalvagedDatabase): boolean =>
     each.isExact && continues(log.intact, each.appliedIndex, found[0]!.appliedIndex);
   // A snapshot from the leader may have arrived completely, with the crash coming before it was installed.
   for (const path of [backendPath, `${backendPath}.staged`].filter(isPresent)) {
-    const file = new DamagedFile(path);
+    const file = new DamagedFile(path, onLeaf);
     files.push(file);
     for (const roots of file.commits()) {
       found.push(new SalvagedDatabase(file, roots, path));
@@ -114,7 +119,8 @@ async function salvageState(database: SalvagedDatabase | undefined, log: IntactL
   // A change of members may not fit a damaged list of them, and a restore replaces that list anyway.
   if (continued !== undefined && database !== undefined && database.tables.members.state !== 'exact')
     continued.entries = continued.entries.map(withoutMemberChange);
-  const { machine, backend, entriesLeftOut } = await restoreState(base, continued, options.entries);
+  const onRead = countedStep(options.progress, 'building the index');
+  const { machine, backend, entriesLeftOut } = await restoreState(base, continued, options.entries, onRead);
   const { keys, tables } = database ?? {};
   const leases = new Map([...(keys?.newest ?? [])].map(([name, { lease }]) => [name, lease]));
   const doubts = new Doubts(leases, keys?.lost ?? [], keys?.uncertain ?? []);
