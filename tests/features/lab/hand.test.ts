@@ -157,7 +157,6 @@ test('a card goes on after a dialog, and so does time after an intervention', { 
   assert.equal(await lab.text('next'), 'Play');
   await lab.press('back');
   await lab.until('caption-bar', 'data-phase', 'ready');
-  await lab.press('more');
   assert.deepEqual(await lab.picture(), opening);
   await lab.close();
 });

@@ -11,21 +11,35 @@ import { type Story, storyOf } from '../lessons/story.js';
 import { cardText, lessonPanel, lessonTitle } from '../lessons/text-of.js';
 import type { Session } from '../session/session.js';
 
-export function MorePanel(props: { readonly session: Session; readonly onClose: () => void }): JSX.Element {
+/** A click on the stage opens only the inspector. On a phone, the explanation would push it off the screen. */
+export type More = 'all' | 'inspector';
+
+export function MorePanel(props: {
+  readonly session: Session;
+  readonly shown: More;
+  readonly onClose: () => void;
+}): JSX.Element {
   const story = () => storyOf(props.session);
   return (
     <aside class="more-panel" aria-label={t('page.more')} data-testid="more-panel">
-      <button type="button" class="plain close" aria-label={t('page.close')} onClick={() => props.onClose()}>
-        ✕
-      </button>
-      <Switch fallback={<p class="more-text">{t('first.more')}</p>}>
-        <Match when={story().scenario()}>
-          {(open) => <ScenarioCard story={story()} session={props.session} open={open()} />}
-        </Match>
-        <Match when={story().lesson().lesson !== ''}>
-          <LessonText story={story()} />
-        </Match>
-      </Switch>
+      <Show when={props.shown === 'all'}>
+        <button
+          type="button"
+          class="plain close"
+          aria-label={t('page.close')}
+          onClick={() => props.onClose()}
+        >
+          ✕
+        </button>
+        <Switch fallback={<p class="more-text">{t('first.more')}</p>}>
+          <Match when={story().scenario()}>
+            {(open) => <ScenarioCard story={story()} session={props.session} open={open()} />}
+          </Match>
+          <Match when={story().lesson().lesson !== ''}>
+            <LessonText story={story()} />
+          </Match>
+        </Switch>
+      </Show>
       <Inspector session={props.session} />
     </aside>
   );

@@ -3,9 +3,9 @@
  * laboratory has all panels. On a phone inspector and time are sheets.
  */
 import type { JSX } from '@solidjs/web';
-import { createEffect, createSignal, Match, onSettled, Show, Switch } from 'solid-js';
+import { createEffect, createSignal, Match, onSettled, Show, type Signal, Switch } from 'solid-js';
 import { CaptionBar } from '../caption/CaptionBar.js';
-import { MorePanel } from '../caption/MorePanel.js';
+import { type More, MorePanel } from '../caption/MorePanel.js';
 import { ActBar } from '../controls/ActBar.js';
 import { holdDuringPresses } from '../controls/hold.js';
 import { followKeys } from '../controls/keyboard.js';
@@ -38,7 +38,7 @@ export function App(props: { readonly session: Session; readonly isEmbedded: boo
   const story = storyOf(session);
   const [sheet, setSheet] = createSignal<Sheet | null>(null);
   const [drawer, setDrawer] = createSignal<Drawer>(null);
-  const [isMoreOpen, setMoreOpen] = createSignal(false);
+  const [more, setMore] = createMore(session);
   // On a low screen the stage comes first.
   const [isTimeOpen, setTimeOpen] = createSignal(matchMedia(HAS_ROOM_FOR_TIME).matches);
   const isLab = () => story.isLabOpen() && !props.isEmbedded;
@@ -46,7 +46,7 @@ export function App(props: { readonly session: Session; readonly isEmbedded: boo
   onSettled(() => holdDuringPresses(session));
   keepAddress(story);
   followLanguage();
-  const look = () => (isLab() ? setDrawer('inspector') : props.isEmbedded || setMoreOpen(true));
+  const look = () => (isLab() ? setDrawer('inspector') : props.isEmbedded || setMore(more() ?? 'inspector'));
   return (
     <div
       class={[
@@ -55,7 +55,7 @@ export function App(props: { readonly session: Session; readonly isEmbedded: boo
           laboratory: isLab(),
           telling: !isLab() && !props.isEmbedded,
           embedded: props.isEmbedded,
-          'more-open': isMoreOpen() && !isLab(),
+          'more-open': more() !== null && !isLab(),
           'time-closed': !isTimeOpen(),
         },
       ]}
@@ -76,11 +76,11 @@ export function App(props: { readonly session: Session; readonly isEmbedded: boo
           <>
             <CaptionBar
               session={session}
-              isMoreOpen={isMoreOpen()}
-              onMore={() => setMoreOpen(!isMoreOpen())}
+              isMoreOpen={more() === 'all'}
+              onMore={() => setMore(more() === 'all' ? null : 'all')}
             />
-            <Show when={isMoreOpen()}>
-              <MorePanel session={session} onClose={() => setMoreOpen(false)} />
+            <Show when={more()}>
+              {(shown) => <MorePanel session={session} shown={shown()} onClose={() => setMore(null)} />}
             </Show>
           </>
         }
@@ -97,6 +97,18 @@ export function App(props: { readonly session: Session; readonly isEmbedded: boo
       <OpenSheet session={session} sheet={sheet()} onClose={() => setSheet(null)} />
     </div>
   );
+}
+
+/** An inspector that a selection has opened closes with that selection, so that it does not cover the next run's logs. */
+function createMore(session: Session): Signal<More | null> {
+  const [more, setMore] = createSignal<More | null>(null);
+  createEffect(
+    () => more() === 'inspector' && session.selection() === null,
+    (isEmpty) => {
+      if (isEmpty) setMore(null);
+    },
+  );
+  return [more, setMore];
 }
 
 function followLanguage(): void {
