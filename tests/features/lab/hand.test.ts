@@ -244,20 +244,4 @@ test('in Chinese the results are Chinese, and an error of etcd is explained', { 
   await lab.close();
 });
 
-test('the caption and Next are in sight on a small phone, and on one that lies on its side', {
-  skip,
-}, async () => {
-  for (const [width, height] of [
-    [320, 568],
-    [720, 390],
-  ] as const) {
-    const lab = await lesson('write', { width, height });
-    for (const testId of ['caption', 'next']) {
-      const box = (await lab.page.getByTestId(testId).boundingBox())!;
-      assert.ok(box.x + box.width <= width && box.y + box.height <= height, `${testId} at ${width}`);
-    }
-    await lab.close();
-  }
-});
-
 test('no page failed', { skip }, () => assert.deepEqual(browser.errors, []));

@@ -52,3 +52,15 @@ const FLAWS = `(() => {
 export async function illegibleTexts(lab: LabPage): Promise<string[]> {
   return [...new Set((await lab.page.evaluate(FLAWS)) as string[])];
 }
+
+const CUT_OFF = `[...document.querySelectorAll('button:not(.log-box), select')].filter((control) => {
+  const { left, right } = control.getBoundingClientRect();
+  const place = control.closest('aside, dialog, body').getBoundingClientRect();
+  const isOutside = left < place.left - 1 || right > Math.min(place.right, innerWidth) + 1;
+  return control.checkVisibility() && (isOutside || control.scrollWidth > control.clientWidth + 1);
+}).map((control) => control.textContent)`;
+
+/** The texts of the controls that leave the screen or their panel, or that are too narrow for their text. */
+export function cutOffControls(lab: LabPage): Promise<string[]> {
+  return lab.page.evaluate(CUT_OFF);
+}
