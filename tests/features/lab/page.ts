@@ -207,6 +207,16 @@ export class LabPage {
     await this.page.evaluate('__lab.session.setSpeed(20)');
   }
 
+  /** Plays the open scenario to its end at once, through its pauses. */
+  async rushScenario(): Promise<void> {
+    for (;;) {
+      await this.page.waitForFunction('__lab.session.playing()');
+      await this.page.evaluate('__lab.session.rush()');
+      if ((await this.page.getByTestId('caption-bar').getAttribute('data-ended')) === 'true') return;
+      await this.click('next');
+    }
+  }
+
   /** The laboratory with all its panels, with a cluster that has not begun. */
   async openLab(): Promise<void> {
     await this.click('open-lab');

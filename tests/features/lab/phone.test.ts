@@ -45,12 +45,34 @@ test('the caption, Next and all five logs are in sight', { skip }, async () => {
   }
 });
 
+/** The writes that the last caption of a scenario speaks of. */
+const NAMED_WRITES = {
+  arbiter: 'x=1',
+  figure8: 'x=old',
+  oneWay: 'x=unheard',
+  unsynced: 'x=kept',
+  shorterLog: 'x=kept',
+  hasty: 'x=alone',
+  evenSize: 'b=two down',
+};
+
+test('a scenario ends with the write that its caption names in the logs', { skip }, async () => {
+  const lab = await browser.open(SMALL);
+  const hidden: string[] = [];
+  for (const [id, write] of Object.entries(NAMED_WRITES)) {
+    await lab.page.evaluate(`location.hash = 'gallery=${id}'`);
+    await lab.until('caption-bar', 'data-scenario', id);
+    await lab.rushScenario();
+    if ((await lab.page.getByTestId('log-box').getByText(write).count()) === 0) hidden.push(id);
+  }
+  assert.deepEqual(hidden, []);
+  await lab.close();
+});
+
 test('no control is cut off', { skip }, async () => {
   for (const screen of [SMALL, { width: 1280, height: 800 }]) {
     const lab = await browser.open({ ...screen, hash: '#gallery=shorterLog' });
-    await lab.until('caption-bar', 'data-scenario', 'shorterLog');
-    await lab.fast();
-    await lab.until('caption-bar', 'data-ended', 'true');
+    await lab.rushScenario();
     for (const button of ['more', 'open-lab', ...(screen === SMALL ? ['drawer-time'] : []), 'open-share']) {
       await lab.press(button);
       assert.deepEqual(await cutOffControls(lab), [], `after ${button} at a width of ${screen.width}`);

@@ -19,6 +19,7 @@ const POWER_CUT = script(7, 3, {}, [
 
 export const UNSYNCED: Scenario = {
   id: 'unsynced',
+  entry: 8,
   script: POWER_CUT,
   startMs: 1150,
   endMs: 4450,

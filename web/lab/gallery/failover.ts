@@ -45,6 +45,7 @@ const LINK = { from: 1, to: 2, oneWay: true };
 /** Member 3 has priority 0, and is the only survivor that has the last entry. */
 export const ARBITER: Scenario = {
   id: 'arbiter',
+  entry: 8,
   script: {
     ...labScript(1, 3, { priorities: [1, 1, 0] }),
     actions: [

@@ -158,6 +158,7 @@ const ALONE = directed(10, 5, [
 
 export const HASTY: Scenario = {
   id: 'hasty',
+  entry: 12,
   script: ALONE,
   startMs: DIRECTED_MS - 100,
   endMs: DIRECTED_MS + 1700,

@@ -62,6 +62,7 @@ export const JOINT_CONSENSUS: Scenario = {
 
 export const EVEN_SIZE: Scenario = {
   id: 'evenSize',
+  entry: 11,
   script: script(16, 4, PLAIN, [
     FIRST_CAMPAIGN,
     [1500, { kind: 'crash', member: 4, losesUnsynced: false }],

@@ -50,6 +50,7 @@ const DEAF: readonly Cue[] = [2, 3, 4, 5].map((from) => [
 
 export const ONE_WAY: Scenario = {
   id: 'oneWay',
+  entry: 12,
   script: script(19, 5, {}, [
     FIRST_CAMPAIGN,
     ...DEAF,
