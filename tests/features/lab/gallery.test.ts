@@ -109,6 +109,16 @@ for (const language of ['en', 'zh-CN'] as const) {
   });
 }
 
+test('the red bar of figure 8 neither calls a held entry lost, nor misses a majority', { skip }, async () => {
+  const lab = await browser.open({ hash: '#gallery=figure8!' });
+  await lab.rushScenario();
+  assert.equal(await lab.page.getByTestId('log-box').getByText('x=old').count(), 4);
+  const text = await lab.text('violation');
+  assert.match(text, /leader’s own term.*x=old/s);
+  assert.doesNotMatch(text, /lost/);
+  await lab.close();
+});
+
 test('a new cluster ends the scenario', { skip }, async () => {
   const lab = await browser.open({ hash: '#gallery=transfer' });
   await lab.until('caption-bar', 'data-scenario', 'transfer');

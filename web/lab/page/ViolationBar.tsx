@@ -1,4 +1,4 @@
-/** Red across the stage once a rule is broken: the rule, the members, the lost write, and a way to the event before. */
+/** Red across the stage once a rule is broken: the rule, the members, the write at stake, and a way to the event before. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
 import type { LabView, ViolationView } from '../../../src/simulation/lab/index.js';
@@ -11,7 +11,7 @@ import type { Session } from '../session/session.js';
 /** The one violation that is shown: the first that concerns a client's write, else the first one. */
 export interface Broken {
   readonly violation: ViolationView;
-  /** The write that was lost or overwritten; undefined: the violation concerns none. */
+  /** The write that is lost or in danger; undefined: the violation concerns none. */
   readonly write: string | undefined;
 }
 

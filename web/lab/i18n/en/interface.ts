@@ -374,14 +374,15 @@ export const interfaceTexts = {
 
   'violation.title': 'Broken: {name}',
   'violation.jump': 'Show the event before',
-  'violation.entry': 'lost: {write} (entry {index})',
+  'violation.entry': 'entry {index}: {write}',
   'violation.member': 'member {id}',
 
   'invariant.election-safety': 'election safety: one leader a term',
   'invariant.log-matching': 'log matching: equal index and term, equal logs before',
   'invariant.leader-completeness': 'leader completeness: a leader has all that was committed',
   'invariant.state-machine-safety': 'state machine safety: all apply the same entry at an index',
-  'invariant.commit-by-quorum': 'commit by quorum: a majority holds what is committed',
+  'invariant.commit-by-quorum':
+    'commit by quorum: a commit needs an entry of the leader’s own term on a majority',
   'invariant.kept-promises': 'kept promises: what was acknowledged is not forgotten',
   'invariant.linearizability': 'linearizability: a read sees every acknowledged write',
   'invariant.member-state': 'members that applied the same log hold the same state',

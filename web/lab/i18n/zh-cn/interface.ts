@@ -366,14 +366,14 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
 
   'violation.title': '不变式被破坏：{name}',
   'violation.jump': '跳到前一个事件',
-  'violation.entry': '丢失的写入：{write}（条目 {index}）',
+  'violation.entry': '条目 {index}：{write}',
   'violation.member': '成员 {id}',
 
   'invariant.election-safety': '选举安全：每个任期至多一个领导者',
   'invariant.log-matching': '日志匹配：位置与任期相同，则之前的日志全同',
   'invariant.leader-completeness': '领导者完备：领导者拥有全部已提交的条目',
   'invariant.state-machine-safety': '状态机安全：同一位置，大家应用同一条目',
-  'invariant.commit-by-quorum': '法定人数提交：已提交的条目在多数成员上',
+  'invariant.commit-by-quorum': '法定人数提交：领导者本任期的条目到达多数成员，才能提交',
   'invariant.kept-promises': '信守承诺：已确认的内容不会丢失',
   'invariant.linearizability': '线性一致：读能看到每一个已确认的写',
   'invariant.member-state': '应用了同样日志的成员，状态相同',
