@@ -180,6 +180,25 @@ test('the opening caption follows a crash by the keyboard or by a double click',
   await lab.close();
 });
 
+test('a double click on a member selects it, whatever the inspector moves or covers', { skip }, async () => {
+  for (const open of [() => lesson('crash', { width: 1280, height: 800 }), () => runningLab(PHONE)]) {
+    const lab = await open();
+    const actions = () => lab.page.evaluate('__lab.session.script().actions.length');
+    const before = await actions();
+    for (const id of [1, 2, 3, 4, 5]) {
+      await lab.member(id).dblclick({ delay: 60 });
+      assert.deepEqual(await lab.page.evaluate('__lab.session.selection()'), { kind: 'member', id });
+      assert.equal(await actions(), before);
+      const isSheet = await lab.page.getByTestId('drawer-inspector').isVisible();
+      await lab.press(isSheet ? 'drawer-inspector' : 'deselect');
+    }
+    await lab.page.keyboard.press('1');
+    await lab.page.getByTestId('stage').click({ position: { x: 5, y: 5 }, delay: 100 });
+    assert.equal(await lab.page.evaluate('__lab.session.selection()'), null);
+    await lab.close();
+  }
+});
+
 test('another run keeps neither the place in the logs nor the link of the one before', { skip }, async () => {
   const lab = await browser.open({ hash: '#gallery=noProgress' });
   await lab.fast();

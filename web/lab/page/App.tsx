@@ -147,6 +147,10 @@ function OpenSheet(props: {
 /** Selections that open the inspector; a link does not, because a click has cut it already. */
 const LOOKED_AT = '.member, .message, .client, .log-member, .log-box, .more-keys';
 
+function ignoreSecondClick(event: MouseEvent): void {
+  if (event.detail > 1) event.stopPropagation();
+}
+
 function StagePlace(props: {
   readonly session: Session;
   readonly isLab: boolean;
@@ -155,7 +159,10 @@ function StagePlace(props: {
 }): JSX.Element {
   const { session } = props;
   const look = ({ target }: Event) => {
-    if (target instanceof Element && target.closest(LOOKED_AT) !== null) props.onLook();
+    if (!(target instanceof Element) || target.closest(LOOKED_AT) === null) return;
+    props.onLook();
+    // The inspector moves or covers the stage, so the second click of a double click would hit something else.
+    addEventListener('click', ignoreSecondClick, { capture: true, once: true });
   };
   return (
     <main class="stage-place" onClick={look} onKeyDown={(event) => event.key === 'Enter' && look(event)}>

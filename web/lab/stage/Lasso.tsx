@@ -33,17 +33,21 @@ export function Lasso(props: {
     // What lies under the line gets no click.
     if (isDrawn()) props.drawing().setPointerCapture(event.pointerId);
   };
-  const end = ({ target }: PointerEvent) => {
-    if (way().length === 0) return;
+  let wasDrawn = false;
+  const end = () => {
+    wasDrawn = isDrawn();
+    if (!wasDrawn) return cancel();
     const held = inside().map((member) => member.id);
     const others = props
       .members()
       .map((member) => member.id)
       .filter((id) => !held.includes(id));
-    if (!isDrawn() && target === props.drawing()) props.session.select(null);
-    if (isDrawn() && held.length > 0 && others.length > 0)
+    if (held.length > 0 && others.length > 0)
       props.session.act({ kind: 'partition', groups: [held, others] });
     cancel();
+  };
+  const click = ({ target }: MouseEvent) => {
+    if (!wasDrawn && target === props.drawing()) props.session.select(null);
   };
   const cancel = () => void setWay([]);
   onSettled(() => {
@@ -53,6 +57,7 @@ export function Lasso(props: {
     drawing.addEventListener('pointerdown', start, { signal });
     drawing.addEventListener('pointermove', move, { signal });
     drawing.addEventListener('pointerup', end, { signal });
+    drawing.addEventListener('click', click, { signal });
     drawing.addEventListener('pointercancel', cancel, { signal });
     // Chromium would take a quick line for a fling, and use the next tap only to stop it.
     drawing.addEventListener('touchmove', (event) => isDrawn() && event.preventDefault(), {
