@@ -2,7 +2,7 @@
  * Compares a range with an earlier state of it, and plans the guarded transactions that restore that state. It writes
  * nothing.
  */
-import { equalBytes } from '../../base/stdx/index.js';
+import { copyOf, equalBytes } from '../../base/stdx/index.js';
 import type { KeyValue } from '../../rpc/wire/index.js';
 import { BATCH_ITEMS_DEFAULT, batchesOf } from '../key-file/index.js';
 import { leaseChecker } from '../transfer/index.js';
@@ -116,8 +116,7 @@ async function planOnce(
     if (options.onlyDeleted && (then === undefined || then.createRevision === mistaken?.createRevision))
       continue;
     const isLeaseGone = then !== undefined && then.lease !== 0n && !(await isAlive(then.lease));
-    const kind = then === undefined ? 'delete' : now === undefined ? 'create' : 'change';
-    const change: UndoChange = { kind, key: (then ?? now)!.key, current: now, past: then, isLeaseGone };
+    const change = changeOf(then, now, isLeaseGone);
     if (isMade(change, now)) continue;
     const isChanged =
       now?.modRevision !== mistaken?.modRevision || (options.onlyDeleted && now !== undefined);
@@ -131,6 +130,14 @@ async function planOnce(
   }
   const transactions = transactionsOf(changes, options);
   return { pastRevision: past.revision, currentRevision, changes, skipped, changedSince, transactions };
+}
+
+/** Keys and values are views of their whole page, which a plan would keep in memory if it did not copy them. */
+function changeOf(then: KeyValue | undefined, now: KeyValue | undefined, isLeaseGone: boolean): UndoChange {
+  const kind = then === undefined ? 'delete' : now === undefined ? 'create' : 'change';
+  const key = copyOf((then ?? now)!.key);
+  const copy = (kv: KeyValue | undefined) => kv && { ...kv, key, value: copyOf(kv.value) };
+  return { kind, key, current: copy(now), past: copy(then), isLeaseGone };
 }
 
 /** True if a key that is `kv` is already as the change would leave it. */

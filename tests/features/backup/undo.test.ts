@@ -49,6 +49,15 @@ test('an undo creates, changes and deletes keys, and leaves equal keys alone', a
   assert.deepEqual(await read('a/'), before);
 });
 
+test('a plan keeps only the bytes of its changes, and not the pages in which they came', async () => {
+  await put('pages/changed', 'old');
+  const revision = await put('pages/equal', 'x'.repeat(100_000));
+  await put('pages/changed', 'new');
+  const { key, past, current } = (await plan('pages/', revision)).changes[0]!;
+  for (const kept of [key, past!.key, past!.value, current!.key, current!.value])
+    assert.equal(kept.buffer.byteLength, kept.length);
+});
+
 test('a large undo takes several transactions, and stops at a key that was written meanwhile', async () => {
   const keys = Array.from({ length: 300 }, (_, i) => `b/${String(i).padStart(3, '0')}`);
   const revision = Math.max(...(await Promise.all(keys.map((key) => put(key, 'old')))));
