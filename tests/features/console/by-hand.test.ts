@@ -97,6 +97,19 @@ describe('by hand', { skip: skipWithoutBrowser }, () => {
     }
   });
 
+  test('a press counts if the history is read again meanwhile', async () => {
+    const { revision } = await client.put('/before', '');
+    for (const value of ['old', 'new']) await client.put('/pressed', value);
+    await visit(page, '#/changes?prefix=/pressed');
+    await sees(page, 'There are no earlier changes.');
+    await page.getByRole('button', { name: 'Restore the previous value…' }).hover();
+    await page.mouse.down();
+    await client.rpc.kv.compact({ revision });
+    await sees(page.getByTestId('history-end'), 'compacted');
+    await page.mouse.up();
+    assert.equal(await sheet().count(), 1);
+  });
+
   test('a double click is no second confirmation, and a key that was gone is not called deleted', async () => {
     await client.put('/beat', '0');
     await open('key', '/beat', 'Delete…');

@@ -1,6 +1,6 @@
 /** The changes of a key or a prefix: older pages on request, and new changes as they happen. */
 import { createEffect, createMemo, createSignal } from 'solid-js';
-import type { HistoryPage, Scope } from '../../../src/admin/console/protocol.js';
+import type { HistoryPage, RevisionRow, Scope } from '../../../src/admin/console/protocol.js';
 import { asCallError, type CallError, call } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
 import { load, onChanges } from '../shell/load.js';
@@ -18,6 +18,13 @@ export interface FeedOptions {
   readonly isBrief: boolean;
   /** 0 for the newest changes, which are then followed. */
   readonly before: number;
+}
+
+/** A new object would replace the row's buttons, and so lose a press or the focus. A row's time is only an estimate. */
+function keepingRows(shown: HistoryPage | undefined, loaded: HistoryPage): HistoryPage {
+  const contentOf = (row: RevisionRow): string => JSON.stringify({ ...row, atMs: 0 });
+  const known = new Map(shown?.revisions.map((row) => [contentOf(row), row]));
+  return { ...loaded, revisions: loaded.revisions.map((row) => known.get(contentOf(row)) ?? row) };
 }
 
 export function historyFeed(options: () => FeedOptions, isPaused: () => boolean) {
@@ -48,7 +55,7 @@ export function historyFeed(options: () => FeedOptions, isPaused: () => boolean)
   const first = load(options, ({ before }, signal) =>
     cluster().usesRanges ? read(before, 0, signal) : search(before, signal),
   );
-  createEffect(first.value, (loaded) => void setPage(loaded));
+  createEffect(first.value, (loaded) => void setPage((shown) => loaded && keepingRows(shown, loaded)));
   onChanges(
     async (signal) => {
       const [shown, asked] = [page(), identity()];
