@@ -2,7 +2,7 @@
 import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, createSignal, flush, onCleanup, onSettled, Show } from 'solid-js';
 import { Dialog } from '../../kit/Dialog.js';
-import { asCallError, type CallError } from '../shell/api.js';
+import { asCallError, type CallError, isOverdue, stopWaiting } from '../shell/api.js';
 import { cluster, mayWrite } from '../shell/live.js';
 import { IsPreview } from '../shell/load.js';
 import { route } from '../shell/route.js';
@@ -97,6 +97,20 @@ export function Sheet(props: {
   );
 }
 
+/** Without it, a request that never ends would keep the dialog locked. */
+function Overdue(props: { readonly when: boolean }): JSX.Element {
+  return (
+    <Show when={props.when && isOverdue()}>
+      <p class="notice button-row" role="status">
+        {t('overdue.notice')}
+        <button type="button" onClick={() => stopWaiting(t('overdue.reason'))}>
+          {t('overdue.stop')}
+        </button>
+      </p>
+    </Show>
+  );
+}
+
 export interface ConfirmProps {
   readonly title: string;
   /** The same change with `quoinctl`, if it has a command for it. */
@@ -164,6 +178,7 @@ export function Confirm(props: ConfirmProps): JSX.Element {
             />
           </label>
         </Show>
+        <Overdue when={isRunning()} />
         <footer class="buttons">
           <Problem failure={failure()} needs={props.needs} />
           <span class="quiet small">{obstacle()}</span>

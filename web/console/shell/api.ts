@@ -30,10 +30,42 @@ export function asCallError(error: unknown): CallError {
 /** The session's token; empty without one. */
 export const [token, setToken] = createSignal('');
 
+/** A request that takes longer may never end, as with a hung member or a proxy that holds the connection. */
+const OVERDUE_MS = 5000;
+const [overdue, setOverdue] = createSignal(0);
+let waiting = new AbortController();
+
+export const isOverdue = (): boolean => overdue() > 0;
+
+/** Fails the calls that have no signal of their own, which includes every change. The server may still carry them out. */
+export function stopWaiting(reason: string): void {
+  waiting.abort(new Error(reason));
+  waiting = new AbortController();
+}
+
 export async function call<Name extends keyof Calls>(
   name: Name,
   request: RequestOf<Name>,
   signal?: AbortSignal,
+): Promise<ResponseOf<Name>> {
+  if (signal !== undefined) return send(name, request, signal);
+  let isLate = false;
+  const timer = setTimeout(() => {
+    isLate = true;
+    setOverdue((n) => n + 1);
+  }, OVERDUE_MS);
+  try {
+    return await send(name, request, waiting.signal);
+  } finally {
+    clearTimeout(timer);
+    if (isLate) setOverdue((n) => n - 1);
+  }
+}
+
+async function send<Name extends keyof Calls>(
+  name: Name,
+  request: RequestOf<Name>,
+  signal: AbortSignal,
 ): Promise<ResponseOf<Name>> {
   const used = untrack(token);
   const headers = { 'Content-Type': 'application/json', 'X-Quoin-Session': used };
@@ -44,7 +76,7 @@ export async function call<Name extends keyof Calls>(
       method: 'POST',
       headers,
       body: JSON.stringify(request),
-      signal: signal ?? null,
+      signal,
     });
     body = await response.json().catch((error) => (response.ok ? Promise.reject(error) : undefined));
   } catch (error) {

@@ -102,6 +102,12 @@ export const PAGE_TEXTS = {
     '所有待导入键的读写权限',
   ],
   'confirm.type': ['To confirm, type {text}', '请输入 {text} 以确认'],
+  'overdue.notice': [
+    'The server has not reported the outcome yet. You can stop waiting, but that does not cancel the request.',
+    '服务器尚未返回结果。你可以停止等待，但这不会取消该请求。',
+  ],
+  'overdue.stop': ['Stop waiting', '停止等待'],
+  'overdue.reason': ['you stopped waiting', '你已停止等待'],
   'count.key': ['{n} key', '{n} 个键'],
   'count.keys': ['{n} keys', '{n} 个键'],
   'time.seconds': ['{n} s', '{n} 秒'],
