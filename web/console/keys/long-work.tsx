@@ -1,8 +1,8 @@
 /** Work of many requests: its progress, the way to stop it, and the report of what was done if it ends early. */
 import type { JSX } from '@solidjs/web';
-import { createSignal, onCleanup, Show } from 'solid-js';
+import { createSignal, Show } from 'solid-js';
 import { sendInParts } from '../../../src/admin/key-file/index.js';
-import { announce } from '../parts/sheet.js';
+import { keepReport } from '../parts/sheet.js';
 import { Meter } from '../parts/small.js';
 import { asCallError } from '../shell/api.js';
 import { count, keyCount } from '../texts/format.js';
@@ -39,13 +39,10 @@ export class BatchWriter {
   readonly #report = createSignal('');
   readonly #onEarlyEnd: () => void;
   #isStopped = false;
-  /** The session has ended, which removes the dialog. */
-  #isClosed = false;
 
   /** `onEarlyEnd` renews the preview, which then shows what is left to do. */
   constructor(onEarlyEnd: () => void) {
     this.#onEarlyEnd = onEarlyEnd;
-    onCleanup(() => (this.#isClosed = true));
   }
 
   get progress(): Step | undefined {
@@ -96,8 +93,8 @@ export class BatchWriter {
 
   endEarly(report: string): false {
     this.#progress[1](undefined);
-    if (this.#isClosed) announce(report);
-    else this.#onEarlyEnd();
+    this.#onEarlyEnd();
+    keepReport(report);
     this.#report[1](report);
     return false;
   }

@@ -6,6 +6,7 @@ import { asCallError, type CallError, isOverdue, stopWaiting } from '../shell/ap
 import { cluster, mayWrite } from '../shell/live.js';
 import { IsPreview } from '../shell/load.js';
 import { route } from '../shell/route.js';
+import { ending } from '../shell/session.js';
 import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { ClusterLine } from './ClusterLabel.js';
@@ -16,12 +17,15 @@ const [result, setResult] = createSignal('');
 let opener: Element | null = null;
 /** True while the dialog's work is running. Only its own Stop button ends that. */
 let isLocked = false;
+/** What the user must know about a change of this dialog that may be half done. */
+let report = '';
 
 addEventListener('beforeunload', (event) => isLocked && event.preventDefault());
 
 export function openSheet(content: () => JSX.Element): void {
   if (sheet() === undefined) opener = document.activeElement;
   setResult('');
+  report = '';
   setSheet(() => content);
 }
 
@@ -41,6 +45,12 @@ export function announce(text: string): void {
   setResult(text);
 }
 
+/** Announces the report once the end of the session has removed the dialog. A restart of the member does that. */
+export function keepReport(text: string): void {
+  report = text;
+  if (sheet() === undefined) announce(text);
+}
+
 /** It is also shown beside the login form, because a session can end in the middle of a change. */
 export function Result(): JSX.Element {
   return (
@@ -58,8 +68,11 @@ export function Result(): JSX.Element {
 export function Sheets(): JSX.Element {
   const screen = createMemo(() => route().screen);
   createEffect(screen, leaveSheet);
-  // The next user of this tab sees neither.
-  onSettled(() => () => void [setSheet(undefined), setResult('')]);
+  // After a logout, the next user of this tab sees nothing of them.
+  onSettled(() => () => {
+    setResult(sheet() === undefined || ending() === 'logged-out' ? '' : report);
+    setSheet(undefined);
+  });
   return (
     <IsPreview value={true}>
       <Show when={sheet()} keyed>
@@ -148,6 +161,7 @@ export function Confirm(props: ConfirmProps): JSX.Element {
     setRunning(true);
     setRun(true);
     setFailure(undefined);
+    report = '';
     try {
       const done = await props.run();
       if (done === undefined) return;
@@ -157,7 +171,8 @@ export function Confirm(props: ConfirmProps): JSX.Element {
       const problem = asCallError(error);
       // A response that was lost says nothing about the change.
       setFailure(problem.code === 'gone' ? Object.assign(problem, { code: 'unknown-outcome' }) : problem);
-      if (isClosed && problem.code !== 'session') announce(problemText(problem, needs));
+      if (report === '' && (isClosed ? problem.code !== 'session' : problem.code === 'unknown-outcome'))
+        keepReport(problemText(problem, needs));
     } finally {
       setRunning(false);
     }
