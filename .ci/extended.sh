@@ -40,7 +40,7 @@ step_extended-package() {
   npm test -- --all tests/release/package/install.test
 }
 
-step_extended-console() { test_console blind commands locks-and-users on-call-changes outage sessions slow-requests transfer values; }
+step_extended-console() { test_console blind commands interruptions locks-and-users on-call-changes outage sessions slow-requests transfer values; }
 
 # The main paths of both pages in a second browser.
 step_firefox() {

@@ -62,10 +62,7 @@ export interface Calls extends AdminCalls, TransferCalls {
   access: [{ limit: number }, Access];
   explain: [{ user: string; access: 'read' | 'write'; key: string }, { grant?: GrantRow; roles: string[] }];
 
-  applyUndo: [
-    { id: string },
-    { outcome: 'done' | 'conflict' | 'stopped' | 'expired'; applied: number; keys: string[] },
-  ];
+  applyUndo: [{ id: string; skipChanged: boolean }, UndoOutcome];
   /** With `stop`, the undo ends after the transaction in flight. `applied` is absent once it has ended. */
   followUndo: [{ id: string; stop: boolean }, { applied?: number }];
   compact: [{ revision: number }, Empty];
@@ -79,6 +76,14 @@ export interface Calls extends AdminCalls, TransferCalls {
 
 export type RequestOf<Name extends keyof Calls> = Calls[Name][0];
 export type ResponseOf<Name extends keyof Calls> = Calls[Name][1];
+
+export interface UndoOutcome {
+  readonly outcome: 'done' | 'conflict' | 'stopped' | 'expired' | 'failed';
+  readonly applied: number;
+  /** The keys that changed after the preview, and so were skipped or caused the conflict. Only the first are named. */
+  readonly changed: { readonly count: number; readonly keys: readonly string[] };
+  readonly failure?: Failure;
+}
 
 /** The body of every response whose status is not 200. */
 export interface Failure {

@@ -7,11 +7,12 @@ import { decodeLossless } from '../../base/stdx/index.js';
 import type { CallOptions } from '../../clients/client/index.js';
 import { AlarmAction, AlarmType } from '../../rpc/wire/index.js';
 import { type MemberFacts, nameOf } from '../doctor/index.js';
-import { applyUndo } from '../undo/index.js';
+import { applyUndo, type UndoResult } from '../undo/index.js';
 import type { Context, Handlers } from './context.js';
 import { ConsoleError, failureOf } from './failure.js';
 import type { Fields } from './fields.js';
 import { MAINTENANCE_TIMEOUT_MS } from './limits.js';
+import type { UndoOutcome } from './protocol.js';
 
 const CONFLICTS_SHOWN = 10;
 const STOPPED = new Error('the user has stopped the undo');
@@ -28,12 +29,23 @@ function reach({ source }: Context, member: MemberFacts | undefined): CallOption
   return options;
 }
 
+function outcomeOf(result: UndoResult): UndoOutcome {
+  const all = result.outcome === 'conflict' ? result.keys : result.changed;
+  const keys = all.slice(0, CONFLICTS_SHOWN).map((key) => decodeLossless(key));
+  const progress = { applied: result.applied, changed: { count: all.length, keys } };
+  if (result.outcome !== 'failed') return { outcome: result.outcome, ...progress };
+  if (result.error === STOPPED) return { outcome: 'stopped', ...progress };
+  const failure = failureOf(result.error);
+  if (failure === undefined) throw result.error;
+  return { outcome: 'failed', ...progress, failure };
+}
+
 export const WRITE_CALLS: Handlers<
   'applyUndo' | 'compact' | 'defragment' | 'disarm' | 'moveLeader' | 'addLearner' | 'promote' | 'removeMember'
 > = {
   async applyUndo({ rpc, planned, workspace, audit }, request) {
     const current = planned.find(request.text('id'), workspace);
-    if (current === undefined) return { outcome: 'expired', applied: 0, keys: [] };
+    if (current === undefined) return { outcome: 'expired', applied: 0, changed: { count: 0, keys: [] } };
     if (current.isRunning) throw new ConsoleError('other', 'this restore is running already');
     current.isRunning = true;
     const { changes, pastRevision } = current.plan;
@@ -46,19 +58,9 @@ export const WRITE_CALLS: Handlers<
       current.applied = applied;
       if (current.isStopped && applied < changes.length) throw STOPPED;
     };
-    const result = await applyUndo(rpc, current.plan, { onProgress });
+    const result = await applyUndo(rpc, current.plan, { onProgress, skipChanged: request.is('skipChanged') });
     planned.remove(request.text('id'));
-    if (result.outcome === 'failed') {
-      if (result.error === STOPPED) return { outcome: 'stopped', applied: result.applied, keys: [] };
-      const failure = failureOf(result.error);
-      if (failure === undefined) throw result.error;
-      throw new ConsoleError(
-        failure.code,
-        `${failure.message} (after ${result.applied} of ${changes.length} keys)`,
-      );
-    }
-    const keys = result.outcome === 'conflict' ? result.keys.slice(0, CONFLICTS_SHOWN) : [];
-    return { outcome: result.outcome, applied: result.applied, keys: keys.map((key) => decodeLossless(key)) };
+    return outcomeOf(result);
   },
 
   async compact({ rpc, audit }, request) {

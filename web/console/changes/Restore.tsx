@@ -3,7 +3,7 @@
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, Show, untrack } from 'solid-js';
 import type { Scope, UndoPreview } from '../../../src/admin/console/protocol.js';
-import { Consent, Progress, type Step } from '../keys/long-work.js';
+import { Consent } from '../keys/long-work.js';
 import { createLimit } from '../parts/more.js';
 import { Confirm, openSheet } from '../parts/sheet.js';
 import { commandLine, Problem } from '../parts/small.js';
@@ -14,8 +14,8 @@ import { lackingRight, mayChange } from '../shell/rights.js';
 import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { CHANGES_SHOWN, ChangeList } from './ChangeList.js';
+import { restoreWork } from './restore-work.js';
 
-const PROGRESS_MS = 500;
 /** A plan reads every key, so it begins only when the typing pauses for this long. */
 const TYPING_MS = 200;
 
@@ -48,22 +48,29 @@ function createPlan({ scope, revision, isOneRevision = false }: RestoreProps) {
   const [goal, setGoal] = createSignal({ ...scope, revision, isOneRevision, detach: false });
   const [limit, raise] = createLimit(CHANGES_SHOWN);
   const isValid = () => Number.isSafeInteger(goal().revision) && goal().revision >= 1;
-  const plan = load(goal, async (request, signal) => {
-    if (request.key !== scope.key || request.revision !== revision) await sleep(TYPING_MS);
-    if (!isValid()) throw new CallError('other', t('undo.no-revision'));
-    return call('planUndo', { ...request, limit: limit() }, signal);
-  });
+  const [attempt, setAttempt] = createSignal(0);
+  const plan = load(
+    () => ({ request: goal(), attempt: attempt() }),
+    async ({ request }, signal) => {
+      if (request.key !== scope.key || request.revision !== revision) await sleep(TYPING_MS);
+      if (!isValid()) throw new CallError('other', t('undo.no-revision'));
+      return call('planUndo', { ...request, limit: limit() }, signal);
+    },
+  );
   const change = (part: Partial<ReturnType<typeof goal>>): void =>
     void setGoal((old) => ({ ...old, ...part }));
-  return { goal, change, isValid, plan, showMore: () => [raise(), plan.reload()] };
+  // A plan can be applied only once, so unlike a reload this does not leave the old one on the screen.
+  const renew = (): void => void setAttempt((n) => n + 1);
+  return { goal, change, isValid, plan, renew, showMore: () => [raise(), plan.reload()] };
 }
 
 export function Restore(props: RestoreProps): JSX.Element {
-  const { goal, change, isValid, plan, showMore } = createPlan(props);
+  const { goal, change, isValid, plan, renew, showMore } = createPlan(props);
   const [confirmedPlan, setConfirmedPlan] = createSignal<string>();
   const total = () => Object.values(plan.value()?.counts ?? {}).reduce((sum, each) => sum + each, 0);
   const name = () => safe(goal().key) || t('range.all');
-  const work = restoreWork(plan.reload);
+  const work = restoreWork(renew);
+  const needs = () => t('right.read-write', { key: name() });
   return (
     <Confirm
       title={
@@ -71,13 +78,13 @@ export function Restore(props: RestoreProps): JSX.Element {
           ? t('revert.title', { revision: count(props.revision + 1) })
           : t('undo.title', { key: name(), revision: isValid() ? count(goal().revision) : '…' })
       }
-      command={isValid() ? undoCommand(goal()) : undefined}
+      command={isValid() ? undoCommand(goal(), work.skipsChanged()) : undefined}
       obstacle={lackingRight(plan.value()?.changes.map(({ key }) => key) ?? [])}
       button={t('undo.run')}
       isDangerous={Boolean(plan.value()?.counts.delete)}
       isReady={total() > 0 && (plan.value()!.leasesDropped === 0 || confirmedPlan() === plan.value()!.id)}
-      needs={t('right.read-write', { key: name() })}
-      run={() => work.run(plan.value()!, total())}
+      needs={needs()}
+      run={() => work.run(plan.value()!, total(), needs())}
     >
       <work.View />
       <Show
@@ -115,11 +122,14 @@ export function Restore(props: RestoreProps): JSX.Element {
   );
 }
 
-function undoCommand(goal: Scope & { revision: number; isOneRevision: boolean; detach: boolean }): string {
+function undoCommand(
+  goal: Scope & { revision: number; isOneRevision: boolean; detach: boolean },
+  skipsChanged: boolean,
+): string {
   const { key, isPrefix, detach } = goal;
   const to = goal.isOneRevision
     ? `--revision=${goal.revision + 1} --skip-changed`
-    : `--to-revision=${goal.revision}`;
+    : `--to-revision=${goal.revision}${skipsChanged ? ' --skip-changed' : ''}`;
   return commandLine(
     'undo',
     [key],
@@ -130,49 +140,6 @@ function undoCommand(goal: Scope & { revision: number; isOneRevision: boolean; d
 function withoutPlan(failure: CallError | undefined): string {
   if (failure === undefined) return t('undo.comparing');
   return failure.message.startsWith('too many keys') ? t('undo.too-large') : '';
-}
-
-/** The server carries out the plan, so it goes on if the page is closed. `onEarlyEnd` plans what is left to do. */
-function restoreWork(onEarlyEnd: () => void) {
-  const [progress, setProgress] = createSignal<Step & { readonly id: string }>();
-  let isStopped = false;
-  const follow = async (id: string): Promise<void> => {
-    // If this fails, the next one is soon sent, and the restore itself reports a lasting failure.
-    const found = await call('followUndo', { id, stop: isStopped }).catch(() => undefined);
-    setProgress((at) => (at?.id === id ? { ...at, done: found?.applied ?? at.done } : at));
-  };
-  const keepFollowing = async (id: string): Promise<void> => {
-    for (await sleep(PROGRESS_MS); progress()?.id === id; await sleep(PROGRESS_MS)) await follow(id);
-  };
-  const run = async ({ id, transactions }: UndoPreview, total: number): Promise<string> => {
-    isStopped = false;
-    if (transactions > 1) {
-      setProgress({ id, step: 'writing', done: 0, total });
-      void keepFollowing(id);
-    }
-    try {
-      const { outcome, applied, keys } = await call('applyUndo', { id });
-      if (outcome === 'done') return t('undo.done', { keys: keyCount(applied) });
-      throw new CallError('other', t(`undo.${outcome}`, { keys: safe(keys.join(', ')), n: count(applied) }));
-    } catch (error) {
-      onEarlyEnd();
-      throw error;
-    } finally {
-      setProgress(undefined);
-    }
-  };
-  const stop = (): void => {
-    isStopped = true;
-    void follow(progress()!.id);
-  };
-  const View = (): JSX.Element => (
-    <Progress at={progress()}>
-      <button type="button" onClick={stop}>
-        {t('search.stop')}
-      </button>
-    </Progress>
-  );
-  return { run, View, isRunning: () => progress() !== undefined };
 }
 
 function GoalFields(props: {

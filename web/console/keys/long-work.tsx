@@ -117,12 +117,19 @@ export function Writing(props: { readonly writer: BatchWriter }): JSX.Element {
           {t('search.stop')}
         </button>
       </Progress>
-      <Show when={props.writer.report}>
-        <p class="notice bad" role="alert" data-testid="report">
-          {props.writer.report}
-        </p>
-      </Show>
+      <Report text={props.writer.report} />
     </>
+  );
+}
+
+/** Says why the work ended early, and how far it got. */
+export function Report(props: { readonly text: string }): JSX.Element {
+  return (
+    <Show when={props.text}>
+      <p class="notice bad" role="alert" data-testid="report">
+        {props.text}
+      </p>
+    </Show>
   );
 }
 

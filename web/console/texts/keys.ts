@@ -168,6 +168,15 @@ export const KEY_TEXTS = {
     'The preview had expired, so nothing was restored. Check the new one.',
     '预览已过期，因此没有恢复任何内容。请确认新的预览。',
   ],
+  'undo.failed': ['{problem} Keys restored: {n}.', '{problem} 已恢复 {n} 个键。'],
+  'undo.skip-changed': [
+    'Tick to skip the keys that change after the preview, instead of stopping at them.',
+    '勾选后将跳过在预览之后被修改的键，而不是停止恢复。',
+  ],
+  'undo.skipped': [
+    'Skipped {keys} that changed after the preview: {names}.',
+    '已跳过在预览之后被修改的 {keys}：{names}。',
+  ],
   'undo.conflict': [
     '{keys} changed after the preview, so the restore stopped. Keys restored: {n}. The preview now shows the rest.',
     '{keys} 在预览之后被修改，恢复已停止，已恢复 {n} 个键。预览现在显示剩余部分。',
