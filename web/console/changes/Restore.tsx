@@ -54,7 +54,9 @@ function createPlan({ scope, revision, isOneRevision = false }: RestoreProps) {
     async ({ request }, signal) => {
       if (request.key !== scope.key || request.revision !== revision) await sleep(TYPING_MS);
       if (!isValid()) throw new CallError('other', t('undo.no-revision'));
-      return call('planUndo', { ...request, limit: limit() }, signal);
+      return call('planUndo', { ...request, limit: limit() }, signal).catch((error) => {
+        throw /is in the future/.test(error.message) ? new CallError('other', t('undo.future')) : error;
+      });
     },
   );
   const change = (part: Partial<ReturnType<typeof goal>>): void =>
@@ -95,12 +97,12 @@ export function Restore(props: RestoreProps): JSX.Element {
           prefix={goal().key}
           revision={goal().revision}
           isDisabled={work.isRunning()}
-          onInput={change}
+          onInput={(part) => [change(part), work.clear()]}
         />
       </Show>
       <Problem failure={plan.failure()} needs={t('right.read', { key: name() })} />
       <Show when={plan.value()} fallback={<p class="quiet">{withoutPlan(plan.failure())}</p>}>
-        {(preview) => <Preview plan={preview()} total={total()} onMore={showMore} />}
+        {(preview) => <Summary plan={preview()} total={total()} />}
       </Show>
       <Show when={goal().detach || plan.value()?.leasesGone}>
         <Consent
@@ -117,6 +119,9 @@ export function Restore(props: RestoreProps): JSX.Element {
             onChange={(isGiven) => setConfirmedPlan(isGiven ? plan.value()?.id : undefined)}
           />
         )}
+      </Show>
+      <Show when={plan.value()}>
+        {(preview) => <ChangeList changes={preview().changes} total={total()} onMore={showMore} />}
       </Show>
     </Confirm>
   );
@@ -185,18 +190,13 @@ function GoalFields(props: {
   );
 }
 
-function Preview(props: {
-  readonly plan: UndoPreview;
-  readonly total: number;
-  readonly onMore: () => void;
-}): JSX.Element {
+function Summary(props: { readonly plan: UndoPreview; readonly total: number }): JSX.Element {
   const since = () => props.plan.changedSince;
   return (
     <>
       <p data-testid="summary">
         {props.total === 0 ? t('undo.nothing') : t('undo.summary', props.plan.counts)}
       </p>
-      <ChangeList changes={props.plan.changes} total={props.total} onMore={props.onMore} />
       <Show when={since().count > 0}>
         <p class="notice">
           {t('revert.changed-since', { keys: since().keys.map(safe).join(', '), n: count(since().count) })}

@@ -75,5 +75,5 @@ export function restoreWork(onEarlyEnd: () => void) {
       </Show>
     </>
   );
-  return { run, View, skipsChanged, isRunning: () => progress() !== undefined };
+  return { run, View, clear: () => setReport(''), skipsChanged, isRunning: () => progress() !== undefined };
 }

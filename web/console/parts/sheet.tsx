@@ -193,8 +193,8 @@ export function Confirm(props: ConfirmProps): JSX.Element {
             />
           </label>
         </Show>
-        <Overdue when={isRunning()} />
         <footer class="buttons">
+          <Overdue when={isRunning()} />
           <Problem failure={failure()} needs={props.needs} />
           <span class="quiet small">{obstacle()}</span>
           <button type="button" disabled={isRunning()} onClick={closeSheet}>

@@ -148,6 +148,7 @@ export const KEY_TEXTS = {
   ],
   'undo.revision': ['Revision ({oldest} to {newest})', '修订版本（{oldest} 至 {newest}）'],
   'undo.no-revision': ['Enter the revision as a whole number above 0.', '请输入大于 0 的整数作为修订版本。'],
+  'undo.future': ['The cluster has not reached that revision yet.', '集群尚未达到该修订版本。'],
   'undo.comparing': ['Comparing each key…', '正在逐个比较键…'],
   'undo.summary': [
     '{create} to create, {change} to change, {delete} to delete.',
