@@ -36,6 +36,17 @@ describe('by hand', { skip: skipWithoutBrowser }, () => {
     await press(page, button);
   }
 
+  async function seesChosen(row: string): Promise<void> {
+    const chosen = page.getByRole('treeitem', { selected: true }).getByText(row, { exact: true });
+    await chosen.waitFor();
+    // The tree refreshes the rows in view meanwhile.
+    await page.waitForTimeout(1200);
+    await eventually(async () => {
+      const [box, list] = [await chosen.boundingBox(), await page.getByRole('tree').boundingBox()];
+      assert.ok(box!.y >= list!.y && box!.y < list!.y + list!.height, row);
+    });
+  }
+
   before(async () => {
     const flags = [CONSOLE_FLAG, '--console-write'];
     [member, browser] = await Promise.all([MemberProcess.launch('quoin', { flags }), ConsoleBrowser.start()]);
@@ -147,6 +158,21 @@ describe('by hand', { skip: skipWithoutBrowser }, () => {
     assert.deepEqual([await countOf('/script/'), await stored('/mark')], [200, 'later']);
   });
 
+  test("a long restore's warnings come before its list, and a revision in the future is explained", async () => {
+    await fill('/warned/', 200);
+    const { id: lease } = await client.rpc.lease.grant({ ttl: 600 });
+    const { header } = await client.rpc.kv.put({ key: Buffer.from('/warned/lock'), lease });
+    await client.rpc.lease.revoke({ id: lease });
+    await client.rpc.kv.deleteRange(rangeOfPrefix(Buffer.from('/warned/')));
+    await open('prefix', '/warned/', 'Restore to a revision…');
+    await sheet().getByRole('spinbutton').fill(String(header!.revision));
+    const list = await sheet().getByText('/warned/1000').boundingBox();
+    for (const warning of ['has ended', 'This takes 2 transactions'])
+      assert.ok((await sheet().getByText(warning).boundingBox())!.y < list!.y, warning);
+    await sheet().getByRole('spinbutton').fill('99999999');
+    await sees(sheet(), 'The cluster has not reached that revision yet.');
+  });
+
   test('an import goes below the prefix that is open, or any other', async () => {
     await client.put('/src/a', 'stays');
     await open('prefix', '/dst/', 'Import…');
@@ -222,15 +248,30 @@ describe('by hand', { skip: skipWithoutBrowser }, () => {
       ['key=/wide/1450', '1450'],
     ]) {
       await visit(page, `#/keys?${fragment}`);
-      const chosen = page.getByRole('treeitem', { selected: true }).getByText(row!, { exact: true });
-      await chosen.waitFor();
-      // The tree refreshes the rows in view meanwhile.
-      await page.waitForTimeout(1200);
-      await eventually(async () => {
-        const [box, list] = [await chosen.boundingBox(), await page.getByRole('tree').boundingBox()];
-        assert.ok(box!.y >= list!.y && box!.y < list!.y + list!.height, fragment);
-      });
+      await seesChosen(row!);
     }
+  });
+
+  test('the tree shows a prefix that is newer than its level', async () => {
+    await Promise.all([fill('/tall/', 200), client.put('/early/a', '')]);
+    await visit(page, '#/overview');
+    await visit(page, '#/keys?key=/tall/1150');
+    await seesChosen('1150');
+    await client.put('/fresh/a', '');
+    await visit(page, '#/keys?prefix=/fresh/');
+    await seesChosen('fresh/');
+  });
+
+  test('the chosen row stays in view when the rows above it go', async () => {
+    await Promise.all([fill('/x1/', 150), fill('/x2/', 300)]);
+    await visit(page, '#/overview');
+    for (const prefix of ['x1/', 'x2/']) {
+      await visit(page, `#/keys?prefix=/${prefix}`);
+      await seesChosen(prefix);
+    }
+    await client.rpc.kv.deleteRange(rangeOfPrefix(Buffer.from('/x1/')));
+    await page.waitForTimeout(2000);
+    await seesChosen('x2/');
   });
 
   test('Changes names a prefix in whole characters, and lists all keys of a revision', async () => {

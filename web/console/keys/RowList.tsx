@@ -95,8 +95,11 @@ function keepPosition<T>(props: RowListProps<T>, scroller: () => HTMLElement, he
       const anchor = top > 0 ? before?.rows[top] : undefined;
       if (anchor === undefined || (rows[top] !== undefined && props.idOf(rows[top]) === props.idOf(anchor)))
         return;
-      const at = rows.findIndex((row) => props.idOf(row) === props.idOf(anchor));
-      if (at >= 0) scroller().scrollTop += (at - top) * rowHeight;
+      // If the top row is gone too, the next one that remains keeps its place.
+      const places = new Map(rows.map((row, at) => [props.idOf(row), at]));
+      const kept = before!.rows.findIndex((row, at) => at >= top && places.has(props.idOf(row)));
+      if (kept >= 0)
+        scroller().scrollTop += (places.get(props.idOf(before!.rows[kept]!))! - kept) * rowHeight;
     },
   );
 }

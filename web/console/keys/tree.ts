@@ -95,11 +95,17 @@ export class Tree {
     for (let prefix = ''; prefix !== key;) {
       const at = this.#separator === '' ? -1 : key.indexOf(this.#separator, prefix.length);
       const child = at < 0 ? key : key.slice(0, at + this.#separator.length);
-      if (!this.#levels.has(prefix)) await this.open(prefix);
+      const wasOpen = this.#levels.has(prefix);
+      if (!wasOpen) await this.open(prefix);
       const level = this.#levels.get(prefix);
       if (level === undefined) return;
       if (isBefore(child, level.start) || (level.next !== '' && !isBefore(child, level.next)))
         await this.open(prefix, child);
+      else if (wasOpen && !level.nodes.some((node) => node.key === child)) {
+        // The child may be newer than the level, of which a refresh reads only the part in view.
+        const page = await this.#guarded(prefix, child);
+        if (page !== undefined) this.#merge(prefix, child, page);
+      }
       prefix = child;
     }
     if (isPrefix && !this.#levels.has(key) && this.#separator !== '' && key.endsWith(this.#separator))
