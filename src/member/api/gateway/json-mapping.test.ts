@@ -209,6 +209,8 @@ describe("input that etcd rejects is rejected with etcd's error", () => {
     [range, '{"key":5}', '(line 1:8): invalid value for bytes field key: 5'],
     [range, '{"key":"Y"}', '(line 1:8): invalid value for bytes field key: "Y"'],
     [range, '{"key":"YQ==="}', '(line 1:8): invalid value for bytes field key: "YQ==="'],
+    [range, '{"key":"YQ  "}', '(line 1:8): invalid value for bytes field key: "YQ  "'],
+    [range, '{"key":"Y Q"}', '(line 1:8): invalid value for bytes field key: "Y Q"'],
     [range, '{"key":"Y\\nQ=="}', '(line 1:8): invalid value for bytes field key: "Y\\nQ=="'],
     [range, '{"key":"Y+_="}', '(line 1:8): invalid value for bytes field key: "Y+_="'],
     [range, '{"key":"YQ","limit":1.5}', '(line 1:21): invalid value for int64 field limit: 1.5'],

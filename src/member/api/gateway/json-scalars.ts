@@ -1,5 +1,5 @@
 /** The JSON forms of the values that are not messages, as etcd's gateway reads them. */
-import { allocateBytes } from '../../../base/stdx/index.js';
+import { ByteWriter } from '../../../base/stdx/index.js';
 import { Kind, type MessageField } from '../../../rpc/wire/index.js';
 import { quotedIntegerOf } from './json-number.js';
 import { type JsonTokens, Token } from './json-tokens.js';
@@ -14,7 +14,7 @@ const UINT32_MAX = 2n ** 32n - 1n;
 const INT32_MIN = -(2n ** 31n);
 const INT32_MAX = 2n ** 31n - 1n;
 
-/** Undefined if the token cannot be the field's value. A string stays in UTF-8. */
+/** Undefined if the token cannot be the field's value. A string stays in UTF-8. Bytes are valid until the next call. */
 export function scalarOf(tokens: JsonTokens, token: Token, field: MessageField): unknown {
   switch (field.kind) {
     case Kind.BOOL:
@@ -61,56 +61,33 @@ function enumOf(tokens: JsonTokens, token: Token, field: MessageField): unknown 
   return name !== undefined && Object.hasOwn(values, name) ? values[name] : IGNORED;
 }
 
-const Base64 = { STANDARD: 64, URL: 128, PADDING: 256, LINE_END: 512, INVALID: 1024 } as const;
+/** Every JavaScript runtime has it, but the language's own types do not. */
+declare const TextDecoder: new (
+  encoding: string,
+  options: { ignoreBOM: boolean },
+) => { decode(bytes: Uint8Array): string };
 
-/** The value of each character, with the flags above. */
-const BASE64 = new Uint16Array(256).fill(Base64.INVALID);
-for (const [value, letter] of [...'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789'].entries())
-  BASE64[letter.charCodeAt(0)] = value;
-for (const [letter, value] of Object.entries({
-  '+': 62 | Base64.STANDARD,
-  '/': 63 | Base64.STANDARD,
-  '-': 62 | Base64.URL,
-  _: 63 | Base64.URL,
-  '=': Base64.PADDING,
-  '\r': Base64.LINE_END,
-  '\n': Base64.LINE_END,
-}))
-  BASE64[letter.charCodeAt(0)] = value;
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+const KEPT_SCRATCH_BYTES = 256 * 1024;
+const scratch = new ByteWriter();
 
 /**
  * Accepts either base64 alphabet, with or without padding, and skips line ends. As in Go, the text's length with the line ends
  * decides whether it must be padded.
  */
-function bytesOf(text: Uint8Array): Uint8Array | undefined {
-  const out = allocateBytes(Math.floor((text.length * 3) / 4));
-  let [length, digits, padding, flags, pending] = [0, 0, 0, 0, 0];
-  // The usual groups of four digits are decoded whole.
-  for (; digits + 4 <= text.length; digits += 4) {
-    const a = BASE64[text[digits]!]!;
-    const b = BASE64[text[digits + 1]!]!;
-    const c = BASE64[text[digits + 2]!]!;
-    const d = BASE64[text[digits + 3]!]!;
-    if ((a | b | c | d) >= Base64.PADDING) break;
-    flags |= a | b | c | d;
-    const bits = ((a & 63) << 18) | ((b & 63) << 12) | ((c & 63) << 6) | (d & 63);
-    out[length++] = bits >> 16;
-    out[length++] = bits >> 8;
-    out[length++] = bits;
+function bytesOf(content: Uint8Array): Uint8Array | undefined {
+  const text = decoder.decode(content).replaceAll('\n', '').replaceAll('\r', '');
+  const alphabet = text.includes('-') || text.includes('_') ? 'base64url' : 'base64';
+  scratch.resetWithin(KEPT_SCRATCH_BYTES);
+  scratch.reserve(text.length);
+  try {
+    scratch.len = scratch.buf.setFromBase64(text, { alphabet }).written;
+  } catch {
+    return undefined;
   }
-  for (let i = digits; i < text.length; i++) {
-    const value = BASE64[text[i]!]!;
-    if (value === Base64.LINE_END) continue;
-    if (value === Base64.PADDING) padding++;
-    else if (value === Base64.INVALID || padding > 0) return undefined;
-    else {
-      flags |= value;
-      pending = (pending << 6) | (value & 63);
-      const place = digits++ & 3;
-      if (place > 0) out[length++] = pending >> (6 - 2 * place);
-    }
-  }
-  const isMixed = (flags & Base64.STANDARD) !== 0 && (flags & Base64.URL) !== 0;
-  const wantedPadding = text.length % 4 === 0 ? -digits & 3 : 0;
-  return isMixed || digits % 4 === 1 || padding !== wantedPadding ? undefined : out.subarray(0, length);
+  // The decoder also skips spaces, and does not insist on the padding.
+  const digits = Math.ceil((scratch.len * 4) / 3);
+  const padding = content.length % 4 === 0 ? -digits & 3 : 0;
+  const isExact = text.length === digits + padding && (padding === 0 || text.endsWith('='));
+  return isExact ? scratch.view() : undefined;
 }
