@@ -2,9 +2,12 @@
 import { BucketHistogram, exponentialBounds } from '../../../base/stdx/index.js';
 import type { Exposition } from './exposition.js';
 
-/** Bounds are those of etcd; nothing is ever counted. */
-const nothing = (first: number, factor: number, count: number): BucketHistogram =>
-  new BucketHistogram(exponentialBounds(first, factor, count));
+/** The bounds are those of etcd. Nothing is ever counted. */
+const HISTOGRAMS = [
+  'etcd_debugging_disk_backend_commit_rebalance_duration_seconds',
+  'etcd_debugging_disk_backend_commit_spill_duration_seconds',
+  'etcd_debugging_snap_save_marshalling_duration_seconds',
+].map((name) => [name, new BucketHistogram(exponentialBounds(0.001, 2, 14))] as const);
 
 /**
  * Writes the metrics that etcd always exports but Quoin has no separate equivalent of. They are 0, so that dashboards
@@ -12,11 +15,7 @@ const nothing = (first: number, factor: number, count: number): BucketHistogram 
  */
 export function writeAbsentMetrics(out: Exposition): void {
   const why = 'Always 0: Quoin has no equivalent.';
-  for (const name of ['rebalance', 'spill']) {
-    const metric = `etcd_debugging_disk_backend_commit_${name}_duration_seconds`;
-    out.histogram(metric, why, nothing(0.001, 2, 14));
-  }
-  out.histogram('etcd_debugging_snap_save_marshalling_duration_seconds', why, nothing(0.001, 2, 14));
+  for (const [name, histogram] of HISTOGRAMS) out.histogram(name, why, histogram);
   for (const name of ['expires_total', 'watch_requests_total'])
     out.counter(`etcd_debugging_store_${name}`, why, 0);
   out.gauge('etcd_debugging_store_watchers', why, 0);

@@ -75,3 +75,18 @@ test('buckets are cumulated', () => {
     ].join('\n'),
   );
 });
+
+test('a later scrape shows the new counts and labels of a histogram and of counters', () => {
+  const [histogram, counts] = [new BucketHistogram([1]), new Float64Array(2)];
+  const scrape = (to: string): string => {
+    const out = new Exposition();
+    out.histograms('h', 'Help.', [[{ to }, histogram]]);
+    out.countersBy('c', 'Help.', 'code', ['OK', 'Unknown'], [[{ to }, counts]]);
+    return out.text();
+  };
+  assert.equal(scrape('a'), scrape('a'));
+  histogram.observe(0);
+  counts[1] = 1;
+  assert.match(scrape('a'), /^c\{code="Unknown",to="a"\} 1$.*^h_count\{to="a"\} 1$/ms);
+  assert.doesNotMatch(scrape('b'), /to="a"/);
+});

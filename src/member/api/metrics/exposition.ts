@@ -51,14 +51,15 @@ export class Exposition {
     help: string,
     label: string,
     values: readonly string[],
-    samples: Iterable<readonly [Labels, ArrayLike<number>]>,
+    samples: Iterable<readonly [Labels, Float64Array]>,
   ): void {
     if (!this.wants(name)) return;
-    const heads = values.map((value) => `${name}{${label}="${value}",`);
     let text = '';
     for (const [labels, counts] of samples) {
-      const tail = `${labelPairs(labels)}} `;
-      for (let i = 0; i < heads.length; i++) text += `${heads[i]}${tail}${numberText(counts[i]!)}\n`;
+      const pairs = labelPairs(labels);
+      text += remembered(counts, `${name}${pairs} ${counts.join()}`, () =>
+        values.map((value, i) => `${name}{${label}="${value}",${pairs}} ${numberText(counts[i]!)}\n`),
+      );
     }
     this.#add(name, 'counter', help, text);
   }
@@ -78,7 +79,7 @@ export class Exposition {
   /** All metrics in the order of their names, and then `more`, which is text of this format already. */
   text(more = ''): string {
     const names = [...this.#families.keys()].sort();
-    return names.map((name) => this.#families.get(name)).join('') + more;
+    return [...names.map((name) => this.#families.get(name)), more].join('');
   }
 
   #add(name: string, type: MetricType, help: string, text: string): void {
@@ -87,24 +88,33 @@ export class Exposition {
   }
 }
 
-const boundTexts = new WeakMap<Float64Array, readonly string[]>();
+const lastTexts = new WeakMap<object, { readonly state: string; readonly text: string }>();
+
+/** Most lines are counts by status and buckets, and few of those change between two scrapes. `state` must determine the lines. */
+function remembered(source: object, state: string, linesOf: () => string[]): string {
+  const last = lastTexts.get(source);
+  if (last?.state === state) return last.text;
+  const text = linesOf().join('');
+  lastTexts.set(source, { state, text });
+  return text;
+}
 
 function histogramText(name: string, labels: Labels, histogram: BucketHistogram): string {
   const { bounds, counts, sum } = histogram;
   const inner = labelPairs(labels);
-  const head = `${name}_bucket{${inner === '' ? '' : `${inner},`}le="`;
-  const tails = boundTexts.get(bounds) ?? Array.from(bounds, (bound) => `${numberText(bound)}"} `);
-  boundTexts.set(bounds, tails);
-  let text = '';
-  let count = 0;
-  for (let i = 0; i < bounds.length; i++) {
-    count += counts[i]!;
-    text += `${head}${tails[i]}${numberText(count)}\n`;
-  }
-  count += counts[bounds.length]!;
-  const braces = inner === '' ? '' : `{${inner}}`;
-  text += `${head}+Inf"} ${numberText(count)}\n`;
-  return `${text}${name}_sum${braces} ${numberText(sum)}\n${name}_count${braces} ${numberText(count)}\n`;
+  return remembered(histogram, `${name}${inner} ${sum} ${counts.join()}`, () => {
+    const head = `${name}_bucket{${inner === '' ? '' : `${inner},`}le="`;
+    const braces = inner === '' ? '' : `{${inner}}`;
+    let count = 0;
+    const buckets = Array.from(counts, (inBucket, i) => {
+      count += inBucket;
+      return `${head}${numberText(bounds[i] ?? Number.POSITIVE_INFINITY)}"} ${numberText(count)}\n`;
+    });
+    return [
+      ...buckets,
+      `${name}_sum${braces} ${numberText(sum)}\n${name}_count${braces} ${numberText(count)}\n`,
+    ];
+  });
 }
 
 function labelText(labels: Labels): string {
