@@ -96,3 +96,16 @@ test('get --stream prints each piece as it arrives, and says if the output is in
   assert.equal(cut.code, 1);
   assert.match(cut.screen, /^k0\n.*The output is incomplete: it ends after \d+ keys/s);
 });
+
+test('import prints the changes of each batch before it reads the current values of the next', async () => {
+  await using server = await filledServer();
+  const path = join(tempDir('bulk'), 'keys.json');
+  const keys = Array.from({ length: 6 }, (_, i) => ({ key: `k${i}`, value: 'new' }));
+  writeFileSync(path, JSON.stringify({ keys }));
+  const counts: number[] = [];
+  const { screen } = await run(server, `import ${path} --dry-run --max-txn-ops=2`, (text) => {
+    if (text.startsWith('change')) counts.push(text.match(/^change/gm)!.length);
+  });
+  assert.deepEqual(counts, [2, 2, 2]);
+  assert.doesNotMatch(remaining(screen), /comparing/);
+});

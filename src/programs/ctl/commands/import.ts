@@ -178,22 +178,28 @@ async function plan(call: Call, rpc: WriteClient, spool: EntrySpool): Promise<Pl
   try {
     for (let piece = 0; piece < spool.pieceCount; piece++) {
       const entries = spool.entriesOf(piece).map(entryOf);
-      const compared: Compared[] = [];
+      let at = -1;
+      // The current values can be far larger than the piece, so only those of one batch are held.
       for (const batch of batchesOf(entries, call.number('max-txn-ops'), bytesOf)) {
-        progress?.show('comparing', (piece + compared.length / entries.length) / spool.pieceCount);
-        for (const each of await compareEntries(rpc, batch)) compared.push(each);
+        progress?.show('comparing', (piece + (at + 1) / entries.length) / spool.pieceCount);
+        for (const each of await compareEntries(rpc, batch)) {
+          const entry = entries[++at]!;
+          if (each.kind === 'equal') continue;
+          const kind = each.isLeaseGone && call.text('gone-leases') === 'skip' ? 'skip' : each.kind;
+          planned.push({
+            kind,
+            piece,
+            at,
+            bytes: bytesOf(entry),
+            modRevision: each.current?.modRevision ?? 0,
+          });
+          if (planned.length > PREVIEW_KEYS && !call.is('dry-run')) continue;
+          progress?.clear();
+          const change = kind === 'skip' ? 'its lease has ended' : changeOf(entry, each);
+          call.output.line(`${kind} ${shownBytes(entry.key)}: ${change}`);
+        }
+        call.output.flush();
       }
-      for (const [at, each] of compared.entries()) {
-        if (each.kind === 'equal') continue;
-        const entry = entries[at]!;
-        const kind = each.isLeaseGone && call.text('gone-leases') === 'skip' ? 'skip' : each.kind;
-        planned.push({ kind, piece, at, bytes: bytesOf(entry), modRevision: each.current?.modRevision ?? 0 });
-        if (planned.length > PREVIEW_KEYS && !call.is('dry-run')) continue;
-        progress?.clear();
-        const change = kind === 'skip' ? 'its lease has ended' : changeOf(entry, each);
-        call.output.line(`${kind} ${shownBytes(entry.key)}: ${change}`);
-      }
-      call.output.flush();
     }
   } finally {
     progress?.clear();
