@@ -6,12 +6,12 @@ import { CATALOG } from '../ctl/catalog.js';
 import { findCommand } from '../ctl/find-command.js';
 import { runCtl } from '../ctl/run-ctl.js';
 import { Terminal } from '../ctl/terminal.js';
+import { exitForOutput } from '../tool/output.js';
 import { rawArguments } from '../tool/raw-text.js';
 import { hidePasswords } from '../tool/secret-words.js';
 
 quietLmdbErrors();
-// The reader, such as `head`, may close the pipe early.
-process.stdout.on('error', () => process.exit(1));
+process.stdout.on('error', exitForOutput);
 /** Each is opened when it is used. */
 const streams = {
   get input() {

@@ -1,10 +1,18 @@
 /** Buffers output and writes it in large pieces. Keys and values are written as raw bytes. */
 import { ByteWriter } from '../../base/stdx/index.js';
+import { fileProblem } from './file-problem.js';
 
 const CHUNK_BYTES_MAX = 1 << 20;
 /** Short texts are joined up to this length, because each encoding has a fixed cost. */
 const TEXT_LENGTH_MAX = 1 << 14;
 const LINE_FEED = 0x0a;
+
+/** Ends a tool whose standard output has failed. It is normal that a reader such as `head` closes the pipe early. */
+export function exitForOutput(error: NodeJS.ErrnoException): never {
+  if (error.code !== 'EPIPE')
+    process.stderr.write(`Error: the output is incomplete: ${fileProblem(error)}\n`);
+  process.exit(1);
+}
 
 export class Output {
   readonly #stream: NodeJS.WritableStream;

@@ -1,6 +1,6 @@
 /** `wal dump` prints a log as it reads it, although only the end of a log says which entries count. */
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { NODE_CRC32 } from '../../../src/host/node/checksum.js';
@@ -104,4 +104,21 @@ test('a reader that has seen enough ends the command quietly', async () => {
   const line = '"$0" wal dump -w json --data-dir "$1" | head -c 1';
   const { stdout, stderr } = await runCommand('sh', ['-c', line, quoinutl, dir]);
   assert.deepEqual([stdout, stderr], ['[', '']);
+});
+
+test('both tools say so if their output does not fit on the disk', {
+  skip: !existsSync('/dev/full'),
+}, async () => {
+  const dir = await withLog([[put(1, 1, 'x')]]);
+  for (const line of ['"$0" wal dump --data-dir "$1"', '"$2" version']) {
+    const args = [
+      '-c',
+      `${line} >/dev/full; echo $?`,
+      quoinutl,
+      dir,
+      join(REPOSITORY_ROOT, 'bin', 'quoinctl'),
+    ];
+    const { stdout, stderr } = await runCommand('sh', args);
+    assert.deepEqual([stdout, stderr], ['1\n', 'Error: the output is incomplete: no space left on device\n']);
+  }
 });

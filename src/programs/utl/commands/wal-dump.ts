@@ -5,7 +5,7 @@ import { fstatSync } from 'node:fs';
 import { printable } from '../../../base/stdx/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { jsonText, objectJson } from '../../tool/json.js';
-import { Output } from '../../tool/output.js';
+import { exitForOutput, Output } from '../../tool/output.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
 import { FOLDER_FLAGS, lockFolders, memberFolders } from '../data-dir/folders.js';
 import { describeEntry, ENTRY_KINDS, type EntryDescription } from '../log/entry-description.js';
@@ -49,7 +49,7 @@ async function print(log: FinalLog, call: Call): Promise<void> {
   const isJson = call.format === 'json';
   // The line would mix with the entries on the terminal, where a pipe usually ends too.
   const progress = stdout.isTTY || fstatSync(stdout.fd).isFIFO() ? undefined : call.log.progress;
-  stdout.on('error', exitIfReaderHasLeft);
+  stdout.on('error', exitForOutput);
   const out = new Output(stdout);
   let printed = 0;
   if (isJson) out.write('[');
@@ -67,12 +67,6 @@ async function print(log: FinalLog, call: Call): Promise<void> {
   if (isJson) out.line(']');
   out.flush();
   if (problem !== undefined) throw new CommandError(problem);
-}
-
-/** A reader such as `head` closes the pipe when it has seen enough. */
-function exitIfReaderHasLeft(error: NodeJS.ErrnoException): never {
-  if (error.code !== 'EPIPE') throw error;
-  process.exit(1);
 }
 
 function entryLine({ index, term, kind, user, text }: EntryDescription): string {
