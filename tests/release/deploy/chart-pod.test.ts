@@ -9,7 +9,14 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { archiveAt, archived } from '../../features/backup/support.js';
 import { ctl, listedBy, prepare } from '../../features/e2e/autopilot-support.js';
-import { eventually, freePort, REPOSITORY_ROOT, runCommand, tempDir } from '../../support/harness/index.js';
+import {
+  eventually,
+  freePort,
+  REPOSITORY_ROOT,
+  runCommand,
+  sleep,
+  tempDir,
+} from '../../support/harness/index.js';
 
 /** Stops a cluster of two that has a backup. The survivor's pod is then given `url`, or else that archive. */
 async function lostCluster(t: TestContext, url?: string) {
@@ -76,6 +83,18 @@ test('a survivor becomes the only member once, and never beside a working majori
   await survivor.start();
   assert.equal((await listedBy(survivor)).length, 1);
   assert.equal(await ctl(survivor, 'get', 'key', '--print-value-only'), 'kept');
+  await archived(await archiveAt(archive), 1_000_000_002);
+});
+
+test('a survivor waits for an archive that is briefly unreachable', async (t) => {
+  const { archive, survivor, index, startPod } = await lostCluster(t);
+  renameSync(archive, `${archive}.away`);
+  const started = startPod(index);
+  await eventually(() => readFileSync(join(survivor.dataDir, `survivor-${index}.db.notes`)));
+  await sleep(4000);
+  renameSync(`${archive}.away`, archive);
+  assert.doesNotMatch(await started, /needs another backup URL/);
+  await survivor.start();
   await archived(await archiveAt(archive), 1_000_000_002);
 });
 

@@ -32,6 +32,8 @@ const PAUSE_MS = 250;
 const REQUEST_MS = 2000;
 /** A peer that is only slow must not be taken for lost. */
 const BEFORE_RECOVERY_MS = 10_000;
+/** The outage that took the other members may have taken the archive too. */
+const ARCHIVE_WAIT_MS = 60_000;
 
 const [, script, command, file] = process.argv;
 const { env } = process;
@@ -114,13 +116,23 @@ async function reasonNotToRecover(index) {
 /** A copy of the survivor's notes on its backup, which a restore replaces even if it fails. */
 const notesFile = (file) => `${file}.notes`;
 
+async function listArchive() {
+  const deadline = performance.now() + ARCHIVE_WAIT_MS;
+  for (; ; await sleep(8 * PAUSE_MS)) {
+    try {
+      return JSON.parse(utl('backup', 'list', '--write-out=json'));
+    } catch (error) {
+      if (performance.now() >= deadline) throw error;
+    }
+  }
+}
+
 /** An explicit bump lets the new cluster continue the archive, so it is given only if that has the survivor's own timeline. */
-function bumpFor(file) {
+async function bumpFor(file) {
   if (!env.ETCD_BACKUP_URL) return undefined;
   try {
     const { timeline } = JSON.parse(readFileSync(notesFile(file), 'utf8'));
-    const listed = JSON.parse(utl('backup', 'list', '--write-out=json'));
-    if (listed.some((each) => each.timeline.split('+')[0] === timeline))
+    if ((await listArchive()).some((each) => each.timeline.split('+')[0] === timeline))
       return utl('backup', 'bump', file).trim();
   } catch (error) {
     console.log(`The survivor cannot be compared with the archive: ${error.message}`);
@@ -147,7 +159,7 @@ async function recover(index) {
   const restoring = {
     ...Object.fromEntries(kept),
     ETCD_RESTORE_FROM: file,
-    ETCD_RESTORE_BUMP_REVISION: bumpFor(file),
+    ETCD_RESTORE_BUMP_REVISION: await bumpFor(file),
     ETCD_INITIAL_CLUSTER: `${env.ETCD_NAME}=${env.ETCD_INITIAL_ADVERTISE_PEER_URLS}`,
     ETCD_INITIAL_CLUSTER_STATE: 'new',
   };
