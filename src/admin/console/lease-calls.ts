@@ -39,9 +39,11 @@ export const LEASE_READS: Handlers<'lease' | 'locks' | 'lock'> = {
     return lease === undefined ? {} : { lease };
   },
 
-  async locks({ rpc, options }, request) {
+  async locks({ rpc, inspector, options }, request) {
+    const largest = await inspector.largestLeases(options);
+    const first = new Set(largest?.leases.filter(({ keys }) => keys > 0).map(({ id }) => id));
     const names = new Set<string>();
-    const total = await readLeases(rpc, { limit: request.count('limit') }, options, ({ id, keys }) => {
+    const total = await readLeases(rpc, { limit: request.count('limit'), first }, options, ({ id, keys }) => {
       for (const key of keys) {
         const name = lockNameOf(decodeLossless(key), id.toString(16));
         if (name !== undefined) names.add(name);

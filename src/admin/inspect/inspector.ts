@@ -8,6 +8,7 @@ import {
   HistoryRequest,
   type HistoryResponse,
   type LeaseSummary,
+  type LeasesResponse,
   SearchRequest,
   type SearchResponse,
   UsageRequest,
@@ -100,13 +101,18 @@ export class Inspector {
     );
   }
 
+  /** The leases with the most keys, in one request. Undefined without the service. */
+  largestLeases(options: CallOptions = {}): Promise<LeasesResponse | undefined> {
+    return this.#either(
+      () => this.#parts.rpc.inspection.leases({}, options),
+      async () => undefined,
+    );
+  }
+
   /** The service names the leases with the most keys. Further ones, up to `limit` in all, are read one by one. */
   async leases(limit: number, options: CallOptions = {}): Promise<{ leases: LeaseSummary[]; total: number }> {
     const { rpc } = this.#parts;
-    const largest = await this.#either(
-      () => rpc.inspection.leases({}, options),
-      async () => undefined,
-    );
+    const largest = await this.largestLeases(options);
     const leases = [...(largest?.leases ?? [])];
     if (largest !== undefined && leases.length >= Math.min(limit, largest.total))
       return { leases, total: largest.total };

@@ -7,6 +7,8 @@ const LEASES_AT_ONCE = 50;
 
 export interface LeaseSelection {
   readonly limit: number;
+  /** These come before all others. */
+  readonly first?: ReadonlySet<bigint>;
   readonly except?: ReadonlySet<bigint>;
 }
 
@@ -16,12 +18,13 @@ export interface LeaseSelection {
  */
 export async function readLeases(
   rpc: InspectedRpcs,
-  { limit, except }: LeaseSelection,
+  { limit, first, except }: LeaseSelection,
   options: CallOptions,
   onLease: (lease: LeaseTimeToLiveResponse) => void,
 ): Promise<number> {
   const all = BigInt64Array.from((await rpc.lease.leases({}, options)).leases, ({ id }) => id).sort();
-  const ids = [...all.filter((id) => !except?.has(id)).subarray(0, limit)];
+  const others = all.filter((id) => !first?.has(id) && !except?.has(id)).subarray(0, limit);
+  const ids = [...all.filter((id) => first?.has(id)), ...others].slice(0, limit);
   let ended = 0;
   for (let at = 0; at < ids.length; at += LEASES_AT_ONCE) {
     const asked = ids

@@ -61,6 +61,19 @@ describe('on call', { skip: skipWithoutBrowser }, () => {
     await form.waitFor({ state: 'detached' });
   }
 
+  test('a lock is found behind many leases without keys', async (t) => {
+    const { page, as } = await open(t, 'quoin');
+    await using client = as('root', 'r');
+    await Promise.all(
+      Array.from({ length: 255 }, (_, i) => client.rpc.lease.grant({ id: BigInt(i + 1), ttl: 3600 })),
+    );
+    await client.rpc.kv.put({ key: Buffer.from('/locks/deploy/ff'), lease: 0xffn });
+    await visit(page, '#/usage');
+    await press(page, 'Locks');
+    await sees(page, 'The names come from 200 of 255 leases');
+    assert.equal(await page.getByRole('link', { name: '/locks/deploy', exact: true }).count(), 1);
+  });
+
   for (const program of ['quoin', 'etcd'] as const) {
     const options = { skip: skipWithoutServer(program) };
 
