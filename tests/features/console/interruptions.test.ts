@@ -60,6 +60,19 @@ describe('interruptions', { skip: skipWithoutBrowser }, () => {
     await sees(page, 'the first 64 of 200');
   });
 
+  test('the next user of a tab does not see the report of the previous one', async (t) => {
+    const { member, ctl, page, sheet } = await launch(t);
+    for (const line of ['user add root:r', 'user add bob:b', 'auth enable']) await ctl(line);
+    await logIn(page, 'root', 'r');
+    await renameUntil(page, () => member.kill9());
+    await sees(sheet, 'the first 64 of 200');
+    await member.start();
+    await sees(page, 'Log in');
+    await sees(page, 'the first 64 of 200');
+    await logIn(page, 'bob', 'b');
+    assert.equal(await page.locator('.toast').innerText(), '');
+  });
+
   test('a restore can skip a key that changes after every preview', async (t) => {
     const { client, ctl, revision, page, sheet } = await launch(t);
     await ctl('del /app/ --prefix');

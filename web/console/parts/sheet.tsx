@@ -68,10 +68,13 @@ export function Result(): JSX.Element {
 export function Sheets(): JSX.Element {
   const screen = createMemo(() => route().screen);
   createEffect(screen, leaveSheet);
-  // After a logout, the next user of this tab sees nothing of them.
-  onSettled(() => () => {
-    setResult(sheet() === undefined || ending() === 'logged-out' ? '' : report);
-    setSheet(undefined);
+  onSettled(() => {
+    // What was shown beside the login form may be another user's.
+    setResult('');
+    return () => {
+      setResult(sheet() === undefined || ending() === 'logged-out' ? '' : report);
+      setSheet(undefined);
+    };
   });
   return (
     <IsPreview value={true}>
