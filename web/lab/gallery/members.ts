@@ -53,6 +53,7 @@ export const JOINT_CONSENSUS: Scenario = {
         during.joint && during.votersOutgoing.length === 5 && during.voters.length === 4,
         'two sets of voters',
       ],
+      [outcome.at(LEAVE_MS - 100).members[4]!.state === 'removed', 'member 5 has stopped by then'],
       [(operation(outcome, 2)?.respondedMs ?? LEAVE_MS) < LEAVE_MS, 'both decide on a write'],
       [!after.joint && after.voters.length === 4, 'one set of voters in the end'],
       [operation(outcome, 3)?.status === 'answered', 'which decides alone'],

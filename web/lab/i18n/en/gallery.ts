@@ -78,8 +78,9 @@ export const galleryTexts = {
   'gallery.learner.end': 'Member 4 has caught up and votes now, so it has become a circle.',
   'gallery.jointConsensus.title': 'Joint consensus',
   'gallery.jointConsensus.text':
-    'A change of members goes through a joint configuration: for a while every decision needs a majority of the old members and one of the new ones. So the two can never decide differently.',
-  'gallery.jointConsensus.watch': 'For a while, old and new members both have to agree.',
+    'A change of members goes through a joint configuration: for a while every decision needs a majority of the old members and one of the new ones. So the two can never decide differently. Member 5 stops as soon as it applies its removal, but it counts as one of the old five until the change is complete.',
+  'gallery.jointConsensus.watch':
+    'Member 5 stops. For a while, writes need majorities of both old and new members.',
   'gallery.jointConsensus.end':
     'The change is complete. Member 5 is removed, and the other four decide alone.',
   'gallery.transfer.title': 'Handing over the leadership',

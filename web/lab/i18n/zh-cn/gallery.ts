@@ -79,8 +79,8 @@ export const galleryTexts: Record<keyof typeof english, string> = {
   'gallery.learner.end': '成员 4 已追上进度并有了投票权，所以变成了圆形。',
   'gallery.jointConsensus.title': '联合共识',
   'gallery.jointConsensus.text':
-    '成员变更经过联合配置：有一段时间，每个决定都同时需要旧成员的多数派和新成员的多数派。两者因此不会作出不同的决定。',
-  'gallery.jointConsensus.watch': '有一段时间，新旧两组成员都必须同意。',
+    '成员变更经过联合配置：有一段时间，每个决定都同时需要旧成员的多数派和新成员的多数派。两者因此不会作出不同的决定。成员 5 应用了移出自己的条目后立即停止，但在变更完成之前，它仍算作旧的五个成员之一。',
+  'gallery.jointConsensus.watch': '成员 5 停止。有一段时间，写入需要新旧两组成员各自过半同意。',
   'gallery.jointConsensus.end': '变更完成：成员 5 已移出，由其余四个成员作决定。',
   'gallery.transfer.title': '移交领导权',
   'gallery.transfer.text':
