@@ -199,6 +199,16 @@ test('a double click on a member selects it, whatever the inspector moves or cov
   }
 });
 
+test('only the entry that opens a term is labelled with it', { skip }, async () => {
+  const lab = await browser.open({ hash: '#gallery=learner' });
+  await lab.fast();
+  await lab.until('caption-bar', 'data-ended', 'true');
+  const box = lab.page.locator('.log-box[data-member="1"][data-kind="empty"]').last();
+  assert.equal(await box.innerText(), 'empty');
+  assert.doesNotMatch((await box.getAttribute('title'))!, /new leader/);
+  await lab.close();
+});
+
 test('another run keeps neither the place in the logs nor the link of the one before', { skip }, async () => {
   const lab = await browser.open({ hash: '#gallery=noProgress' });
   await lab.fast();

@@ -7,7 +7,7 @@ import type { Session } from '../session/session.js';
 import { termClass } from '../theme/term-style.js';
 import { type Box, boxOf, entryAt } from './box.js';
 import { boxText } from './box-text.js';
-import { type Column, entryText, isWrite } from './columns.js';
+import { boxLabel, type Column, isWrite } from './columns.js';
 
 export function LogBox(props: {
   readonly session: Session;
@@ -108,7 +108,7 @@ function BoxButton(props: {
         );
       }}
     >
-      {props.column.to > props.column.from ? entry().index : entryText(entry())}
+      {props.column.to > props.column.from ? entry().index : boxLabel(props.member, entry())}
       <Show when={props.box.durable}>
         <svg class="log-tick" viewBox="0 0 8 8" aria-hidden="true">
           <path d="M1 4.5L3 6.5L7 1.5" />

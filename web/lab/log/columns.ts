@@ -44,10 +44,16 @@ function publisherOf({ summary }: EntryView): string {
   return /\d+$/.exec(summary)?.[0] ?? '';
 }
 
-/** The text of a box. */
+/** The text of a box in a member's log. A new leader opens its term with an empty entry, but others come later. */
+export function boxLabel(member: MemberView, entry: EntryView): string {
+  const opensTerm =
+    entry.kind === 'empty' && (entryAt(member, entry.index - 1)?.term ?? entry.term) < entry.term;
+  return opensTerm ? t('stage.term', { term: entry.term }) : entryText(entry);
+}
+
+/** An entry in a word or two. */
 export function entryText(entry: EntryView): string {
-  // The empty entry of a new leader opens its term.
-  if (entry.kind === 'empty') return t('stage.term', { term: entry.term });
+  if (entry.kind === 'empty') return t('log.empty');
   if (entry.kind === 'conf-change') return t('log.members');
   if (entry.kind === 'publish') return t('log.started', { member: publisherOf(entry) });
   if (!isWrite(entry)) return t('log.setup');
@@ -88,7 +94,7 @@ export function columnsOf(members: readonly MemberView[]): readonly Column[] {
   for (let index = setup + 1; index <= last; index++) {
     const letters = members.reduce((most, member) => {
       const entry = entryAt(member, index);
-      return entry === undefined ? most : Math.max(most, lettersOf(entryText(entry)));
+      return entry === undefined ? most : Math.max(most, lettersOf(boxLabel(member, entry)));
     }, LETTERS_SMALL);
     columns.push({ from: index, to: index, letters });
   }

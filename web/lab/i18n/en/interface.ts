@@ -296,6 +296,7 @@ export const interfaceTexts = {
   'step.answered': 'answered to the client',
 
   'log.label': 'Logs of the members',
+  'log.empty': 'empty',
   'log.members': 'members',
   'log.started': '{member} started',
   'log.copies': '{index} · ✓ {copies}/{voters}',
@@ -332,7 +333,7 @@ export const interfaceTexts = {
   'read.applied-behind': '{applied} < {index}: waits',
   'read.applied-reached': '{applied} ≥ {index}',
   'kind.publish': 'member {member} has started, and announces its address for clients',
-  'kind.no-op': 'empty entry of a new leader',
+  'kind.no-op': 'empty entry',
 
   'time.roles': 'Roles and terms',
   'time.messages': 'Messages',

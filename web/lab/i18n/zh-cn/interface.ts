@@ -288,6 +288,7 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'step.answered': '已响应客户端',
 
   'log.label': '各成员的日志',
+  'log.empty': '空条目',
   'log.members': '成员变更',
   'log.started': '{member} 已启动',
   'log.copies': '{index} · ✓ {copies}/{voters}',
@@ -324,7 +325,7 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'read.applied-behind': '{applied} < {index}：等待',
   'read.applied-reached': '{applied} ≥ {index}',
   'kind.publish': '成员 {member} 已启动，并公布供客户端访问的地址',
-  'kind.no-op': '新领导者的空条目',
+  'kind.no-op': '空条目',
 
   'time.roles': '角色与任期',
   'time.messages': '消息',
