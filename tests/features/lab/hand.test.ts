@@ -199,6 +199,23 @@ test('a double click on a member selects it, whatever the inspector moves or cov
   }
 });
 
+test('a refused change of members says why, until the next action', { skip }, async () => {
+  const lab = await runningLab();
+  await lab.fast();
+  const addLearner = async () => {
+    await lab.press('cluster-menu');
+    await lab.press(lab.page.getByRole('button', { name: 'Add a learner' }));
+  };
+  await addLearner();
+  await lab.until('member', 'data-role', 'learner');
+  await addLearner();
+  const notice = lab.page.getByTestId('change-refused');
+  await notice.getByText('refuses another learner').waitFor();
+  for (const key of ['4', 'c']) await lab.page.keyboard.press(key);
+  await notice.waitFor({ state: 'detached' });
+  await lab.close();
+});
+
 test('only the entry that opens a term is labelled with it', { skip }, async () => {
   const lab = await browser.open({ hash: '#gallery=learner' });
   await lab.fast();

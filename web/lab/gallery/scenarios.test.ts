@@ -56,6 +56,7 @@ for (const scenario of SCENARIOS) {
     const { atMs, ...picture } = SKETCHES[scenario.id]!;
     assert.deepEqual(picture, sketchOf(at(atMs)), 'the picture in the gallery shows this run');
     assert.deepEqual(untranslated(run), []);
+    assert.equal(run.view().refusedChange, '');
     const failed = [...new Set(run.view().violations.map(({ invariant }) => invariant))];
     if (scenario.fails === undefined) assert.deepEqual(failed, []);
     else

@@ -4,6 +4,7 @@ import { onSettled, Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';
+import { refusedChangeText } from './refused-change.js';
 import { ViolationBar } from './ViolationBar.js';
 
 export function Notices(props: { readonly session: Session; readonly isLab: boolean }): JSX.Element {
@@ -24,6 +25,13 @@ export function Notices(props: { readonly session: Session; readonly isLab: bool
         <p class="refusal" role="alert" data-testid="refusal">
           {t('act.failed', { reason: session.error() })}
         </p>
+      </Show>
+      <Show when={session.view().refusedChange}>
+        {(error) => (
+          <p class="refusal" role="alert" data-testid="change-refused">
+            {refusedChangeText(error())}
+          </p>
+        )}
       </Show>
       <Show when={props.isLab && !session.isLive()}>
         <p class="past-note small" data-testid="past">

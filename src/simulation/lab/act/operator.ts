@@ -27,6 +27,8 @@ const PROMOTION_ATTEMPTS = 50;
 const PROMOTION_RETRY_MS = 200;
 
 export class Operator {
+  /** The error with which a request failed since the last action; empty if none did. */
+  refusal = '';
   readonly #world: LabWorld;
   readonly #retired = new Set<SimHost>();
 
@@ -51,14 +53,19 @@ export class Operator {
   }
 
   add(via: SimHost, learner: boolean): void {
-    const host = via.state === 'up' ? this.#world.addHost() : undefined;
-    if (host === undefined) return;
+    if (via.state !== 'up') return;
+    const host = this.#world.addHost();
+    if (host === undefined) {
+      this.refusal = 'too many machines';
+      return;
+    }
     const url = this.#name(host);
     host.isAbsent = false;
     host.firstStart = () => joiningStart(host, url, this.#world.hosts);
     const request = MemberAddRequest.toBytes({ peerUrls: [url], isLearner: learner });
-    const refused = (): void => {
+    const refused = (error: string): void => {
       host.isAbsent = true;
+      this.refusal = error;
     };
     this.#call(via, PATHS.add, request, () => {}, refused);
     // The machine may be a member even if the response is lost.
@@ -70,7 +77,7 @@ export class Operator {
     const request = MemberPromoteRequest.toBytes({ id: this.#idOf(host) });
     const again = (): void =>
       this.#world.queue.after(PROMOTION_RETRY_MS, 'promote', () => this.promote(via, host, attempts - 1));
-    this.#call(via, PATHS.promote, request, () => {}, attempts > 1 ? again : () => {});
+    this.#call(via, PATHS.promote, request, () => {}, attempts > 1 ? again : undefined);
   }
 
   remove(via: SimHost, host: SimHost): void {
@@ -134,7 +141,9 @@ export class Operator {
     path: string,
     request: Uint8Array,
     done: () => void,
-    refused: () => void = () => {},
+    refused = (error: string): void => {
+      this.refusal = error;
+    },
   ): void {
     if (via.state !== 'up') return;
     via.call(path, request, {
@@ -142,9 +151,9 @@ export class Operator {
         this.#world.hash.bytes(bytes);
         return true;
       },
-      end: (code) => {
+      end: (code, error) => {
         if (code === 0) done();
-        else refused();
+        else refused(error);
       },
       lost: () => {},
     });

@@ -13,6 +13,7 @@ import type { Stage } from './stage.js';
 type ClientAction = Extract<LabAction, { via: number; key: string }>;
 
 export function perform(stage: Stage, action: LabAction): void {
+  stage.operator.refusal = '';
   switch (action.kind) {
     case 'crash':
     case 'restart':

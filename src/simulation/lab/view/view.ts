@@ -52,4 +52,9 @@ export interface LabView {
   /** All so far, oldest first. */
   readonly operations: readonly OperationView[];
   readonly violations: readonly ViolationView[];
+  /**
+   * The error of a change of the members or the leader since the last action, or empty. It makes no event of its own,
+   * because shared links count events.
+   */
+  readonly refusedChange: string;
 }
