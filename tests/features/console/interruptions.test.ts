@@ -7,6 +7,9 @@ import { freePort, MemberProcess } from '../../support/harness/index.js';
 import { run } from '../ctl/doctor/diagnosis.js';
 import { ConsoleBrowser, linkOf, logIn, press, sees, skipWithoutBrowser, visit } from './browser.js';
 
+/** Long enough for the page to act on a response. */
+const LATE_MS = 1000;
+
 describe('interruptions', { skip: skipWithoutBrowser }, () => {
   let browser: ConsoleBrowser;
   before(async () => {
@@ -71,6 +74,33 @@ describe('interruptions', { skip: skipWithoutBrowser }, () => {
     await sees(page, 'the first 64 of 200');
     await logIn(page, 'bob', 'b');
     assert.equal(await page.locator('.toast').innerText(), '');
+  });
+
+  test('a change neither goes on nor reports in the session of the next user', async (t) => {
+    const { ctl, page } = await launch(t);
+    for (const line of ['user add root:r', 'user add bob:b', 'role add root', 'user grant-role bob root'])
+      await ctl(line);
+    await ctl('auth enable');
+    await logIn(page, 'root', 'r');
+    const other = await browser.openTab(page);
+    await press(page, 'Rename…');
+    await page.getByLabel('New prefix').fill('/new/');
+    const { promise: isReleased, resolve: release } = Promise.withResolvers<void>();
+    let calls = 0;
+    await page.route('**/api/move', async (route) => {
+      calls++;
+      const response = await route.fetch();
+      await isReleased;
+      await route.fulfill({ response });
+    });
+    await press(page.getByTestId('sheet'), 'Rename');
+    await sees(page, 'Stop waiting');
+    await press(other, 'Log out');
+    await logIn(page, 'bob', 'b');
+    release();
+    await page.waitForResponse('**/api/move');
+    await page.waitForTimeout(LATE_MS);
+    assert.deepEqual([calls, await page.locator('.toast').innerText()], [1, '']);
   });
 
   test('a restore can skip a key that changes after every preview', async (t) => {

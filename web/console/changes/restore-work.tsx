@@ -5,7 +5,7 @@ import type { UndoOutcome, UndoPreview } from '../../../src/admin/console/protoc
 import { Consent, Progress, Report, type Step } from '../keys/long-work.js';
 import { keepReport } from '../parts/sheet.js';
 import { problemText } from '../parts/small.js';
-import { CallError, call, sleep } from '../shell/api.js';
+import { CallError, call, sleep, watchSession } from '../shell/api.js';
 import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 
@@ -28,6 +28,7 @@ export function restoreWork(onEarlyEnd: () => void) {
   // Undefined until a conflict, after which the user may choose. A heartbeat would otherwise stop every attempt.
   const [skipChanged, setSkipChanged] = createSignal<boolean>();
   const skipsChanged = () => skipChanged() === true;
+  const isSuperseded = watchSession();
   let isStopped = false;
   const follow = async (id: string): Promise<void> => {
     // If this fails, the next one is soon sent, and the restore itself reports a lasting failure.
@@ -55,7 +56,7 @@ export function restoreWork(onEarlyEnd: () => void) {
     if (result.outcome === 'done') return text;
     if (result.outcome === 'conflict' && total > 1) setSkipChanged(skipsChanged());
     setReport(text);
-    keepReport(text);
+    if (!isSuperseded()) keepReport(text);
     return undefined;
   };
   const stop = (): void => {

@@ -4,7 +4,7 @@ import { createSignal, Show } from 'solid-js';
 import { sendInParts } from '../../../src/admin/key-file/index.js';
 import { keepReport } from '../parts/sheet.js';
 import { Meter } from '../parts/small.js';
-import { asCallError } from '../shell/api.js';
+import { asCallError, watchSession } from '../shell/api.js';
 import { count, keyCount } from '../texts/format.js';
 import { t } from '../texts/index.js';
 
@@ -38,6 +38,7 @@ export class BatchWriter {
   readonly #progress = createSignal<Step>();
   readonly #report = createSignal('');
   readonly #onEarlyEnd: () => void;
+  readonly #isSuperseded = watchSession();
   #isStopped = false;
 
   /** `onEarlyEnd` renews the preview, which then shows what is left to do. */
@@ -71,7 +72,7 @@ export class BatchWriter {
     this.clear();
     const send = async (part: readonly T[]): Promise<string | undefined> => {
       this.#progress[1]({ step: 'writing', done, total });
-      const obstacle = this.#isStopped ? t('work.stopped') : await write(part);
+      const obstacle = this.#isStopped || this.#isSuperseded() ? t('work.stopped') : await write(part);
       if (obstacle === undefined) done += part.length;
       return obstacle;
     };
@@ -94,7 +95,7 @@ export class BatchWriter {
   endEarly(report: string): false {
     this.#progress[1](undefined);
     this.#onEarlyEnd();
-    keepReport(report);
+    if (!this.#isSuperseded()) keepReport(report);
     this.#report[1](report);
     return false;
   }

@@ -2,7 +2,7 @@
 import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, createSignal, flush, onCleanup, onSettled, Show } from 'solid-js';
 import { Dialog } from '../../kit/Dialog.js';
-import { asCallError, type CallError, isOverdue, stopWaiting } from '../shell/api.js';
+import { asCallError, type CallError, isOverdue, stopWaiting, watchSession } from '../shell/api.js';
 import { cluster, mayWrite } from '../shell/live.js';
 import { IsPreview } from '../shell/load.js';
 import { route } from '../shell/route.js';
@@ -127,6 +127,23 @@ function Overdue(props: { readonly when: boolean }): JSX.Element {
   );
 }
 
+function TypeToConfirm(props: {
+  readonly text: string;
+  readonly onInput: (typed: string) => void;
+}): JSX.Element {
+  return (
+    <label class="field">
+      {t('confirm.type', { text: safe(props.text) })}
+      <input
+        class="mono"
+        autocomplete="off"
+        spellcheck="false"
+        onInput={(event) => props.onInput(event.currentTarget.value)}
+      />
+    </label>
+  );
+}
+
 export interface ConfirmProps {
   readonly title: string;
   /** The same change with `quoinctl`, if it has a command for it. */
@@ -157,6 +174,7 @@ export function Confirm(props: ConfirmProps): JSX.Element {
   // The end of the session removes the dialog, and does not take back a request that is on its way.
   let isClosed = false;
   onCleanup(() => (isClosed = true));
+  const isSuperseded = watchSession();
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault();
     if (!isAllowed() || obstacle() !== undefined) return;
@@ -167,10 +185,11 @@ export function Confirm(props: ConfirmProps): JSX.Element {
     report = '';
     try {
       const done = await props.run();
-      if (done === undefined) return;
+      if (done === undefined || isSuperseded()) return;
       if (!isClosed) closeSheet();
       announce(done);
     } catch (error) {
+      if (isSuperseded()) return;
       const problem = asCallError(error);
       // A response that was lost says nothing about the change.
       setFailure(problem.code === 'gone' ? Object.assign(problem, { code: 'unknown-outcome' }) : problem);
@@ -186,15 +205,7 @@ export function Confirm(props: ConfirmProps): JSX.Element {
         {props.children}
         <Show when={props.command}>{(line) => <Command line={line()} />}</Show>
         <Show when={props.toType !== undefined && obstacle() === undefined}>
-          <label class="field">
-            {t('confirm.type', { text: safe(props.toType!) })}
-            <input
-              class="mono"
-              autocomplete="off"
-              spellcheck="false"
-              onInput={(event) => setTyped(event.currentTarget.value)}
-            />
-          </label>
+          <TypeToConfirm text={props.toType!} onInput={setTyped} />
         </Show>
         <footer class="buttons">
           <Overdue when={isRunning()} />

@@ -30,6 +30,12 @@ export function asCallError(error: unknown): CallError {
 /** The session's token; empty without one. */
 export const [token, setToken] = createSignal('');
 
+/** Returns a test of whether a later session has begun. Its user must neither continue nor see this one's work. */
+export function watchSession(): () => boolean {
+  const own = untrack(token);
+  return () => ![own, ''].includes(untrack(token));
+}
+
 /** A request that takes longer may never end, as with a hung member or a proxy that holds the connection. */
 const OVERDUE_MS = 5000;
 const [overdue, setOverdue] = createSignal(0);
