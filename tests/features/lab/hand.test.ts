@@ -290,12 +290,14 @@ test('in Chinese the results are Chinese, and an error of etcd is explained', { 
   await lab.close();
 });
 
-test('a page that cannot be drawn says so, and goes on if the error passes', { skip }, async () => {
+test('a page that cannot be drawn says so, and works after the reload that it advises', {
+  skip,
+}, async () => {
   const lab = await runningLab();
-  await lab.page.evaluate(`window.toFixed = Number.prototype.toFixed;
-    Number.prototype.toFixed = () => { throw new Error('cannot draw'); }; undefined`);
+  await lab.page.evaluate(`Number.prototype.toFixed = () => { throw new Error('cannot draw'); }; undefined`);
   await lab.page.getByRole('alert').getByText('failed to draw').waitFor();
-  await lab.page.evaluate('Number.prototype.toFixed = toFixed; undefined');
+  await lab.page.reload();
+  await lab.page.getByTestId('foot').waitFor();
   await lab.goesOn();
   await lab.close();
   assert.deepEqual(new Set(browser.errors.splice(0)), new Set(['Error: cannot draw']));
