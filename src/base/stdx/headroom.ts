@@ -6,12 +6,12 @@ const HEADROOM_BYTES = 256;
 /** A smaller buffer is cheap to copy. */
 export const HEADROOM_CONTENT_BYTES_MIN = 64 * 1024;
 
-const unused = new WeakSet<Uint8Array>();
+const unused = new WeakSet<ArrayBufferLike>();
 
 export function allocateWithHeadroom(length: number): Uint8Array {
   if (length < HEADROOM_CONTENT_BYTES_MIN) return new Uint8Array(length);
   const bytes = allocateBytes(HEADROOM_BYTES + length).subarray(HEADROOM_BYTES);
-  unused.add(bytes);
+  unused.add(bytes.buffer);
   return bytes;
 }
 
@@ -20,7 +20,8 @@ export function allocateWithHeadroom(length: number): Uint8Array {
  * space can be used only once.
  */
 export function prependInPlace(header: Uint8Array, content: Uint8Array): Uint8Array | undefined {
-  if (header.length > HEADROOM_BYTES || !unused.delete(content)) return undefined;
+  const fits = header.length <= HEADROOM_BYTES && content.byteOffset === HEADROOM_BYTES;
+  if (!fits || !unused.delete(content.buffer)) return undefined;
   const whole = new Uint8Array(
     content.buffer,
     HEADROOM_BYTES - header.length,

@@ -3,7 +3,7 @@
  * name of the protocol or by its lowerCamelCase form, unknown ones are skipped, and so are unknown names of enums. The text is
  * converted as it arrives, so the work comes in small steps and the size of the message is known early.
  */
-import { ByteWriter, varintLength } from '../../../base/stdx/index.js';
+import { allocateWithHeadroom, ByteWriter, varintLength } from '../../../base/stdx/index.js';
 import {
   beginLength,
   endLength,
@@ -140,7 +140,9 @@ export class JsonReader {
   finish(text: Uint8Array): Uint8Array {
     this.advance(text, true);
     if (this.#error !== undefined) throw this.#error;
-    return this.#out.finish();
+    const message = allocateWithHeadroom(this.#out.len);
+    message.set(this.#out.view());
+    return message;
   }
 
   #take(token: Token): void {
