@@ -10,6 +10,7 @@
 import {
   allocateBytes,
   assert,
+  compareSlices,
   copyBytes,
   EMPTY_BYTES,
   putUint32LE,
@@ -130,15 +131,8 @@ export class KeyArena {
 
   /** Compares a stored key with `buf[start, end)`. */
   compare(address: number, bytes: number, buf: Uint8Array, start: number, end: number): number {
-    const segment = this.segments[address >>> SEGMENT_UNITS_LOG2]!;
-    const at = (address & UNIT_MASK) << UNIT_BYTES_LOG2;
-    const length = end - start;
-    const n = bytes < length ? bytes : length;
-    for (let i = 0; i < n; i++) {
-      const d = segment[at + i]! - buf[start + i]!;
-      if (d !== 0) return d;
-    }
-    return bytes - length;
+    const at = this.offsetOf(address);
+    return compareSlices(this.segmentOf(address), at, at + bytes, buf, start, end);
   }
 
   equals(address: number, bytes: number, buf: Uint8Array, start: number, end: number): boolean {
