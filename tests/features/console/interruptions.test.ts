@@ -103,6 +103,57 @@ describe('interruptions', { skip: skipWithoutBrowser }, () => {
     assert.deepEqual([calls, await page.locator('.toast').innerText()], [1, '']);
   });
 
+  /** Starts the dialog's change, and logs out in another tab. Its response is held until the returned function is called. */
+  async function logOutDuring(page: Page, name: string, button: string, before: () => Promise<unknown>) {
+    const other = await browser.openTab(page);
+    const [carriedOut, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    await page.route(`**/api/${name}`, async (route) => {
+      await before();
+      const response = await route.fetch();
+      carriedOut.resolve();
+      await released.promise;
+      await route.fulfill({ response });
+    });
+    await press(page.getByTestId('sheet'), button);
+    await carriedOut.promise;
+    await press(other, 'Log out');
+    await sees(page, 'Log in');
+    return async () => {
+      released.resolve();
+      await page.waitForResponse(`**/api/${name}`);
+      await page.waitForTimeout(LATE_MS);
+    };
+  }
+
+  test('a result that comes after a logout names no key', async (t) => {
+    const { ctl, revision, page, sheet } = await launch(t);
+    for (const line of ['del /app/1000', 'user add root:r', 'auth enable']) await ctl(line);
+    await logIn(page, 'root', 'r');
+    await press(page, 'Restore to a revision…');
+    await sheet.getByRole('spinbutton').fill(String(revision));
+    const release = await logOutDuring(page, 'applyUndo', 'Restore', () =>
+      ctl('put /app/1000 b --user=root:r'),
+    );
+    await release();
+    assert.match(await page.locator('.toast').innerText(), /^A change was running at the logout[^/]*$/);
+  });
+
+  test('a change that met a conflict reads nothing as the next user', async (t) => {
+    const { ctl, page } = await launch(t);
+    for (const line of ['user add root:r', 'user add bob:b', 'auth enable']) await ctl(line);
+    await logIn(page, 'root', 'r');
+    await visit(page, '#/keys?key=/mark');
+    await sees(page.getByTestId('key-name'), '/mark');
+    await press(page, 'Delete…');
+    const release = await logOutDuring(page, 'delete', 'Delete', () => ctl('put /mark b --user=root:r'));
+    await page.evaluate('location.hash = "#/"');
+    await logIn(page, 'bob', 'b');
+    let reads = 0;
+    page.on('request', (request) => request.url().endsWith('/api/get') && reads++);
+    await release();
+    assert.equal(reads, 0);
+  });
+
   test('a restore can skip a key that changes after every preview', async (t) => {
     const { client, ctl, revision, page, sheet } = await launch(t);
     await ctl('del /app/ --prefix');

@@ -1,11 +1,11 @@
 /** Applies the plan of a restore. The server carries it out, so it goes on if the page is closed. */
 import type { JSX } from '@solidjs/web';
-import { createSignal, Show } from 'solid-js';
+import { createSignal, onCleanup, Show } from 'solid-js';
 import type { UndoOutcome, UndoPreview } from '../../../src/admin/console/protocol.js';
 import { Consent, Progress, Report, type Step } from '../keys/long-work.js';
 import { keepReport } from '../parts/sheet.js';
 import { problemText } from '../parts/small.js';
-import { CallError, call, sleep, watchSession } from '../shell/api.js';
+import { CallError, call, sleep } from '../shell/api.js';
 import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 
@@ -28,7 +28,8 @@ export function restoreWork(onEarlyEnd: () => void) {
   // Undefined until a conflict, after which the user may choose. A heartbeat would otherwise stop every attempt.
   const [skipChanged, setSkipChanged] = createSignal<boolean>();
   const skipsChanged = () => skipChanged() === true;
-  const isSuperseded = watchSession();
+  let isOpen = true;
+  onCleanup(() => (isOpen = false));
   let isStopped = false;
   const follow = async (id: string): Promise<void> => {
     // If this fails, the next one is soon sent, and the restore itself reports a lasting failure.
@@ -36,7 +37,8 @@ export function restoreWork(onEarlyEnd: () => void) {
     setProgress((at) => (at?.id === id ? { ...at, done: found?.applied ?? at.done } : at));
   };
   const keepFollowing = async (id: string): Promise<void> => {
-    for (await sleep(PROGRESS_MS); progress()?.id === id; await sleep(PROGRESS_MS)) await follow(id);
+    for (await sleep(PROGRESS_MS); isOpen && progress()?.id === id; await sleep(PROGRESS_MS))
+      await follow(id);
   };
   const run = async ({ id, transactions }: UndoPreview, total: number, needs: string) => {
     isStopped = false;
@@ -56,7 +58,7 @@ export function restoreWork(onEarlyEnd: () => void) {
     if (result.outcome === 'done') return text;
     if (result.outcome === 'conflict' && total > 1) setSkipChanged(skipsChanged());
     setReport(text);
-    if (!isSuperseded()) keepReport(text);
+    keepReport(text);
     return undefined;
   };
   const stop = (): void => {

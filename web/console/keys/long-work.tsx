@@ -4,7 +4,7 @@ import { createSignal, Show } from 'solid-js';
 import { sendInParts } from '../../../src/admin/key-file/index.js';
 import { keepReport } from '../parts/sheet.js';
 import { Meter } from '../parts/small.js';
-import { asCallError, watchSession } from '../shell/api.js';
+import { asCallError } from '../shell/api.js';
 import { count, keyCount } from '../texts/format.js';
 import { t } from '../texts/index.js';
 
@@ -38,7 +38,6 @@ export class BatchWriter {
   readonly #progress = createSignal<Step>();
   readonly #report = createSignal('');
   readonly #onEarlyEnd: () => void;
-  readonly #isSuperseded = watchSession();
   #isStopped = false;
 
   /** `onEarlyEnd` renews the preview, which then shows what is left to do. */
@@ -72,19 +71,20 @@ export class BatchWriter {
     this.clear();
     const send = async (part: readonly T[]): Promise<string | undefined> => {
       this.#progress[1]({ step: 'writing', done, total });
-      const obstacle = this.#isStopped || this.#isSuperseded() ? t('work.stopped') : await write(part);
+      const obstacle = this.#isStopped ? t('work.stopped') : await write(part);
       if (obstacle === undefined) done += part.length;
       return obstacle;
     };
     for (const batch of batches) {
       try {
         const obstacle = await sendInParts(batch, ({ key }) => key, send);
-        if (obstacle !== undefined) return this.endEarly(`${obstacle} ${soFar()}`);
+        if (obstacle !== undefined) return this.endEarly(`${obstacle} ${soFar()}`, soFar());
       } catch (error) {
         const isUnknown = ['unknown-outcome', 'gone'].includes(asCallError(error).code);
-        this.endEarly(
-          isUnknown ? `${soFar()} ${t('work.doubt', { keys: keyCount(batch.length) })}` : soFar(),
-        );
+        const report = isUnknown
+          ? `${soFar()} ${t('work.doubt', { keys: keyCount(batch.length) })}`
+          : soFar();
+        this.endEarly(report, report);
         throw error;
       }
     }
@@ -92,10 +92,10 @@ export class BatchWriter {
     return true;
   }
 
-  endEarly(report: string): false {
+  endEarly(report: string, publicReport?: string): false {
     this.#progress[1](undefined);
     this.#onEarlyEnd();
-    if (!this.#isSuperseded()) keepReport(report);
+    keepReport(report, publicReport);
     this.#report[1](report);
     return false;
   }

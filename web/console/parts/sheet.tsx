@@ -2,7 +2,7 @@
 import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, createSignal, flush, onCleanup, onSettled, Show } from 'solid-js';
 import { Dialog } from '../../kit/Dialog.js';
-import { asCallError, type CallError, isOverdue, stopWaiting, watchSession } from '../shell/api.js';
+import { asCallError, type CallError, isOverdue, stopWaiting } from '../shell/api.js';
 import { cluster, mayWrite } from '../shell/live.js';
 import { IsPreview } from '../shell/load.js';
 import { route } from '../shell/route.js';
@@ -40,15 +40,20 @@ export function leaveSheet(): void {
   if (!isLocked) setSheet(undefined);
 }
 
-/** Shows the result of a change until the user dismisses it or opens another dialog. */
-export function announce(text: string): void {
-  setResult(text);
+const isLoggedOut = (): boolean => ending() === 'logged-out' || ending() === 'unconfirmed';
+
+/**
+ * Shows the result of a change until the user dismisses it or opens another dialog. After a logout anybody may be at the
+ * screen, so `publicText` is shown instead, which must name no key.
+ */
+export function announce(text: string, publicText = t('ending.change')): void {
+  setResult(isLoggedOut() ? publicText : text);
 }
 
 /** Announces the report once the end of the session has removed the dialog. A restart of the member does that. */
-export function keepReport(text: string): void {
+export function keepReport(text: string, publicText?: string): void {
   report = text;
-  if (sheet() === undefined) announce(text);
+  if (sheet() === undefined) announce(text, publicText);
 }
 
 /** It is also shown beside the login form, because a session can end in the middle of a change. */
@@ -72,7 +77,7 @@ export function Sheets(): JSX.Element {
     // What was shown beside the login form may be another user's.
     setResult('');
     return () => {
-      setResult(sheet() === undefined || ending() === 'logged-out' ? '' : report);
+      setResult(sheet() === undefined || isLoggedOut() ? '' : report);
       setSheet(undefined);
     };
   });
@@ -174,7 +179,6 @@ export function Confirm(props: ConfirmProps): JSX.Element {
   // The end of the session removes the dialog, and does not take back a request that is on its way.
   let isClosed = false;
   onCleanup(() => (isClosed = true));
-  const isSuperseded = watchSession();
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault();
     if (!isAllowed() || obstacle() !== undefined) return;
@@ -185,11 +189,10 @@ export function Confirm(props: ConfirmProps): JSX.Element {
     report = '';
     try {
       const done = await props.run();
-      if (done === undefined || isSuperseded()) return;
+      if (done === undefined) return;
       if (!isClosed) closeSheet();
       announce(done);
     } catch (error) {
-      if (isSuperseded()) return;
       const problem = asCallError(error);
       // A response that was lost says nothing about the change.
       setFailure(problem.code === 'gone' ? Object.assign(problem, { code: 'unknown-outcome' }) : problem);

@@ -30,12 +30,6 @@ export function asCallError(error: unknown): CallError {
 /** The session's token; empty without one. */
 export const [token, setToken] = createSignal('');
 
-/** Returns a test of whether a later session has begun. Its user must neither continue nor see this one's work. */
-export function watchSession(): () => boolean {
-  const own = untrack(token);
-  return () => ![own, ''].includes(untrack(token));
-}
-
 /** A request that takes longer may never end, as with a hung member or a proxy that holds the connection. */
 const OVERDUE_MS = 5000;
 const [overdue, setOverdue] = createSignal(0);
@@ -49,12 +43,17 @@ export function stopWaiting(reason: string): void {
   waiting = new AbortController();
 }
 
+/**
+ * A call without a signal never settles if a later session has begun meanwhile, so the work that awaits it neither goes on
+ * as the next user nor reports to them. Whoever passes a signal ends that work itself.
+ */
 export async function call<Name extends keyof Calls>(
   name: Name,
   request: RequestOf<Name>,
   signal?: AbortSignal,
 ): Promise<ResponseOf<Name>> {
   if (signal !== undefined) return send(name, request, signal);
+  const own = untrack(token);
   let isLate = false;
   const timer = setTimeout(() => {
     isLate = true;
@@ -65,6 +64,7 @@ export async function call<Name extends keyof Calls>(
   } finally {
     clearTimeout(timer);
     if (isLate) setOverdue((n) => n - 1);
+    if (name !== 'login' && ![own, ''].includes(untrack(token))) await new Promise(() => {});
   }
 }
 

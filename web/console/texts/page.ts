@@ -54,6 +54,10 @@ export const PAGE_TEXTS = {
     'You have logged out in every tab of this browser.',
     '你已在此浏览器的所有标签页中退出。',
   ],
+  'ending.change': [
+    'A change was running at the logout. Log in to check what it did.',
+    '退出时有一项变更正在进行。请登录后检查其结果。',
+  ],
   'ending.unconfirmed': [
     'You have logged out in every tab of this browser, but the server did not confirm it. The unused session ends there within 30 minutes.',
     '你已在此浏览器的所有标签页中退出，但服务器没有确认。不再使用的会话将在 30 分钟内在服务器上结束。',
