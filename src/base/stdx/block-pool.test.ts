@@ -15,7 +15,7 @@ test('the pool keeps as many blocks as were needed since it was last checked', (
     blocks.forEach(giveBlockBack);
     dropUnusedBlocks();
     for (let i = 0; i < 10; i++) [take(), take()].forEach(giveBlockBack);
-    dropUnusedBlocks();
+    assert.equal(dropUnusedBlocks(), 3 * blocks[0]!.length);
     assert.equal(Array.from({ length: 5 }, take).filter((block) => blocks.includes(block)).length, 2);
   }
 });

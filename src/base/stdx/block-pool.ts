@@ -94,13 +94,17 @@ export function giveBlockBack(block: Uint8Array): void {
   while (freeLargeBytes > freeBlocksMax * BLOCK_BYTES * FREE_LARGE_SHARE) removeLargeBlock(0);
 }
 
-/** Leaves the blocks to the garbage collector that nobody has needed since the last call. */
-export function dropUnusedBlocks(): void {
+/** Leaves the blocks to the garbage collector that nobody has needed since the last call, and returns their size. */
+export function dropUnusedBlocks(): number {
+  const bytesBefore = freeBytes();
   freeBlocks.splice(0, unusedCount);
   while (unusedLargeCount > 0) removeLargeBlock(0);
   unusedCount = freeBlocks.length;
   unusedLargeCount = freeLargeBlocks.length;
+  return bytesBefore - freeBytes();
 }
+
+const freeBytes = (): number => freeBlocks.length * BLOCK_BYTES + freeLargeBytes;
 
 /** Keeps fewer free blocks, in a process that has little memory. */
 export function limitFreeBlocks(bytesMax: number): void {

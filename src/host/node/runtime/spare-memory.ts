@@ -13,8 +13,10 @@ const LOOK_MS = 5000;
 const LOAD_PROCESSORS_MIN = 0.05;
 /** A short pause does not count as the end of the load. */
 const QUIET_LOOKS = 3;
-/** The pool keeps the blocks that were needed within this many checks. One that it drops waits for a major collection. */
+/** The pool keeps the blocks that were needed within this many checks. */
 const POOL_LOOKS = 3;
+/** V8 counts dropped blocks as live, so under a light load it would keep those of a burst for a minute. */
+const DROPPED_BYTES_MIN = 16 * 1024 * 1024;
 /** Under load the free pages are returned after this much CPU time, because using them again costs page faults. */
 const TRIM_CPU_MS_MIN = 500;
 /** The pool's threads commit the backend in turn. Each would keep an arena as large as a commit, which no trim releases. */
@@ -74,7 +76,7 @@ export function returnSpareMemory(): void {
   const timer = setInterval(() => {
     const { user, system } = process.cpuUsage();
     const cpuMs = (user + system) / 1000;
-    if (++looks % POOL_LOOKS === 0) dropUnusedBlocks();
+    if (++looks % POOL_LOOKS === 0 && dropUnusedBlocks() >= DROPPED_BYTES_MIN) promptCollection();
     if (cpuMs - trimmedCpuMs >= TRIM_CPU_MS_MIN) {
       trimmedCpuMs = cpuMs;
       trim();
