@@ -96,7 +96,7 @@ export class PieceWriter {
     return pieces.map(({ bytes }) => bytes);
   }
 
-  /** Right after {@link take}: all that was ever taken has been sent, and its memory may be used again. */
+  /** After {@link take}, and before more is written: all that was ever taken has been sent, and its memory may be used again. */
   reuseTaken(): void {
     assert(this.bytes === 0, 'nothing was written since');
     for (const block of this.#takenBlocks.splice(0)) if (block !== undefined) giveBlockBack(block);

@@ -15,8 +15,7 @@ function response(index: number, term = 1, reject = false): Message {
   return { kind: 'append-response', ...ENDS, term, index, reject, hintIndex: 0, hintTerm: 0 };
 }
 
-/** Returns the positions of the messages that were not written. */
-function omittedAfter(appends: number, messages: Message[]): number[] {
+function senderTo(writer: Pick<BytesWriter, 'bufferedBytes' | 'writeAll'>) {
   const clock = new ManualClock();
   const counters = new PeerCounterTable();
   const env = {
@@ -24,8 +23,12 @@ function omittedAfter(appends: number, messages: Message[]): number[] {
     counters,
     flushQueue: { add() {} },
   } as unknown as EtcdPeerEnvironment;
-  const writer = { bufferedBytes: 0, writeAll() {} } as unknown as BytesWriter;
-  const sender = new StreamSender('message', 1n, writer, env, () => {});
+  return { clock, counters, sender: new StreamSender('message', 1n, writer as BytesWriter, env, () => {}) };
+}
+
+/** Returns the positions of the messages that were not written. */
+function omittedAfter(appends: number, messages: Message[]): number[] {
+  const { clock, counters, sender } = senderTo({ bufferedBytes: 0, writeAll: () => true });
   for (let i = 0; i < appends; i++) sender.send(response(1));
   sender.flush();
   clock.advance(KEEPALIVE_INTERVAL_MS + 1);
@@ -48,4 +51,27 @@ test('a leader that asks again, or has a new term, gets its response', () => {
   assert.deepEqual(omitted(response(5), response(5), response(5)), [1]);
   assert.deepEqual(omitted(response(5), ALIVE, response(5), response(5, 2)), []);
   assert.deepEqual(omitted(response(5), response(5, 1, true), response(5, 1, true), response(5)), []);
+});
+
+test('the memory of a write that ends later is used again, but not before its end', () => {
+  const written: Uint8Array[] = [];
+  const writer = {
+    bufferedBytes: 0,
+    writeAll(pieces: readonly Uint8Array[]) {
+      written.push(...pieces);
+      this.bufferedBytes++;
+      return true;
+    },
+  };
+  const { sender } = senderTo(writer);
+  const offsetOfNext = (): number => {
+    sender.send(ALIVE);
+    return written.at(-1)!.byteOffset;
+  };
+  // The first message needs no block.
+  sender.send(ALIVE);
+  assert.equal(offsetOfNext(), 0);
+  assert.notEqual(offsetOfNext(), 0);
+  writer.bufferedBytes = 0;
+  assert.equal(offsetOfNext(), 0);
 });

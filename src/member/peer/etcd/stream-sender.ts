@@ -59,6 +59,8 @@ export class StreamSender implements Flushable {
   /** Queues a message. Returns false if the queue is full. */
   send(message: Message): boolean {
     const pieces = this.#pieces;
+    // Under TLS, the last write has ended only after its flush.
+    this.#reuseSent();
     if (pieces.bytes + this.#writer.bufferedBytes > STREAM_QUEUE_BYTES_MAX) return false;
     if (this.kind === 'msgapp' && message.kind === 'append') {
       this.#notifier.send(message, this.#appends.isContinuedBy(message));
@@ -112,7 +114,11 @@ export class StreamSender implements Flushable {
     this.#isDue = false;
     if (this.#isOver) return;
     this.#write(this.#pieces.take());
-    if (this.#writer.bufferedBytes === 0) this.#pieces.reuseTaken();
+    this.#reuseSent();
+  }
+
+  #reuseSent(): void {
+    if (this.#pieces.bytes === 0 && this.#writer.bufferedBytes === 0) this.#pieces.reuseTaken();
   }
 
   /** Sends the queued messages and then ends the stream. */
