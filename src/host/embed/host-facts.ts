@@ -25,9 +25,13 @@ export class HostFactsReader {
     void this.#unused?.refresh();
   }
 
-  readonly read = (): HostFacts => {
-    // A caller that cannot wait sees a change the next time.
+  /** For a caller that cannot wait for {@link refresh}. It sees a change the next time. */
+  readonly readAndRefresh = (): HostFacts => {
     void this.refresh();
+    return this.read();
+  };
+
+  readonly read = (): HostFacts => {
     const { clients, peers } = this.#tls;
     return {
       volumes: this.#unused === undefined ? [] : volumesOf(this.#folders),

@@ -89,7 +89,7 @@ export class StandbyServer {
     this.#listeners = [clients, metrics];
     await clients.bind();
     await metrics.bind();
-    const endpoints = this.#endpoints(new HostFactsReader(files, tls, log).read);
+    const endpoints = this.#endpoints(new HostFactsReader(files, tls, log).readAndRefresh);
     const [forClients, forProbes] = [new HttpRouter(config, endpoints), new HttpRouter(undefined, endpoints)];
     const handle = (request: HttpRequest, respond: Respond): void => forClients.handle(request, respond);
     metrics.serveHttp(createHttpServer((request, respond) => forProbes.handle(request, respond)));
