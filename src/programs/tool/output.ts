@@ -1,4 +1,6 @@
 /** Buffers output and writes it in large pieces. Keys and values are written as raw bytes. */
+import { once } from 'node:events';
+import type { Writable } from 'node:stream';
 import { ByteWriter } from '../../base/stdx/index.js';
 import { fileProblem } from './file-problem.js';
 
@@ -39,8 +41,13 @@ export class Output {
     const bytes = this.#bytes.view();
     if (bytes.length === 0) return;
     // The stream may keep the bytes until its reader is ready.
-    this.#bytes = new ByteWriter(bytes.length > CHUNK_BYTES_MAX ? 2 * CHUNK_BYTES_MAX : undefined);
+    this.#bytes = new ByteWriter(Math.min(2 * bytes.length, 2 * CHUNK_BYTES_MAX));
     this.#stream.write(bytes);
+  }
+
+  /** Resolves when the reader has caught up with what was flushed. */
+  async drained(): Promise<void> {
+    if ((this.#stream as Writable).writableNeedDrain) await once(this.#stream, 'drain');
   }
 
   #add(part: string | Uint8Array): void {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
+import { finished } from 'node:stream/promises';
 import { test } from 'node:test';
 import { runCtl } from '../../../src/programs/ctl/run-ctl.js';
 import { Terminal } from '../../../src/programs/ctl/terminal.js';
@@ -108,4 +109,24 @@ test('import prints the changes of each batch before it reads the current values
   });
   assert.deepEqual(counts, [2, 2, 2]);
   assert.doesNotMatch(remaining(screen), /comparing/);
+});
+
+test('get formats no more than a slow reader takes', async () => {
+  await using server = await filledServer();
+  let [printedBytes, waitingBytesMax] = [0, 0];
+  const output = new Writable({
+    write(chunk, _encoding, done) {
+      printedBytes += chunk.length;
+      setImmediate(() => {
+        waitingBytesMax = Math.max(waitingBytesMax, this.writableLength);
+        done();
+      });
+    },
+  });
+  const streams = { input: Readable.from([]), output, errors: process.stderr };
+  const terminal = new Terminal(streams, { ETCDCTL_ENDPOINTS: server.endpoints.join() });
+  assert.equal(await runCtl(['get', '--prefix', 'k', '--hex'], terminal, 'quoinctl'), 0);
+  await finished(output.end());
+  assert.ok(printedBytes > 400 * KEYS);
+  assert.ok(waitingBytesMax < printedBytes / 4, `${waitingBytesMax} of ${printedBytes} bytes waited`);
 });

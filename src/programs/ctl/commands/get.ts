@@ -13,6 +13,8 @@ import { checkOneRange, keyRange } from '../key-range.js';
 import { rangeView } from '../print/kv-views.js';
 
 const UNSUPPORTED = 4;
+/** Node.js keeps all output that a pipe has not taken yet, so a long list is printed in pieces. */
+const PRINTED_KEYS = 256;
 
 const ORDERS: Readonly<Record<string, SortOrder>> = {
   '': SortOrder.NONE,
@@ -66,7 +68,11 @@ export const get: Command = {
     if (valueOnly && call.format !== 'simple') {
       throw badArguments('print-value-only is only for `--write-out=simple`');
     }
-    call.print(rangeView(response, valueOnly));
+    if (call.format !== 'simple') return call.print(rangeView(response, valueOnly));
+    for (let at = 0; at < response.kvs.length; at += PRINTED_KEYS) {
+      call.print(rangeView({ ...response, kvs: response.kvs.slice(at, at + PRINTED_KEYS) }, valueOnly));
+      await call.output.drained();
+    }
   },
 };
 

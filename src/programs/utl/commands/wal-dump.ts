@@ -1,6 +1,5 @@
 /** `wal dump`: the entries of a stopped member's log. */
 
-import { once } from 'node:events';
 import { fstatSync } from 'node:fs';
 import { printable } from '../../../base/stdx/index.js';
 import { CommandError } from '../../tool/command-error.js';
@@ -62,7 +61,7 @@ async function print(log: FinalLog, call: Call): Promise<void> {
       else out.line(entryLine(words));
     }
     progress?.show('printing the entries', share);
-    if (stdout.writableNeedDrain) await once(stdout, 'drain');
+    await out.drained();
   });
   if (isJson) out.line(']');
   out.flush();
