@@ -4,7 +4,7 @@
 name: quoin
 
 x-member: &member
-  image: ${QUOIN_IMAGE:-localhost/quoin:0.9.0}
+  image: ${QUOIN_IMAGE:-localhost/quoin:0.10.0}
   restart: unless-stopped
   read_only: true
   tmpfs: [/tmp]

@@ -2,8 +2,8 @@ apiVersion: v2
 name: quoin
 description: A distributed key-value store that can replace etcd, and manages its own members
 type: application
-version: 0.9.0
-appVersion: 0.9.0
+version: 0.10.0
+appVersion: 0.10.0
 kubeVersion: ">=1.27.0-0"
 keywords: [etcd, key-value, raft]
 annotations:
