@@ -11,7 +11,6 @@ import { restartOnDatabaseFault } from '../../host/embed/database-fault.js';
 import { Server } from '../../host/embed/server.js';
 import { JsonLog, LogOutputError } from '../../host/node/json-log.js';
 import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.js';
-import { chooseMarkingThreads } from '../../host/node/runtime/marking-threads.js';
 import { guardMemory } from '../../host/node/runtime/memory-guard.js';
 import { followPlan } from '../../host/node/runtime/memory-limit.js';
 import { paceOldGeneration } from '../../host/node/runtime/old-generation.js';
@@ -60,7 +59,6 @@ function tuneRuntime(config: ServerConfig, server: Server): void {
   const plan = (): MemoryPlan => server.memoryPlan ?? withoutMember();
   boundYoungGeneration(() => plan().youngHalfBytes);
   paceOldGeneration(() => plan().memoryBytes);
-  chooseMarkingThreads();
   returnSpareMemory();
   guardMemory(plan);
   skipOptimizerFor(databaseBytes(config));
