@@ -57,6 +57,7 @@ test('the memory of a write that ends later is used again, but not before its en
   const written: Uint8Array[] = [];
   const writer = {
     bufferedBytes: 0,
+    destroy() {},
     writeAll(pieces: readonly Uint8Array[]) {
       written.push(...pieces);
       this.bufferedBytes++;
@@ -74,4 +75,10 @@ test('the memory of a write that ends later is used again, but not before its en
   assert.notEqual(offsetOfNext(), 0);
   writer.bufferedBytes = 0;
   assert.equal(offsetOfNext(), 0);
+  const unsent = written.at(-1)!;
+  const content = unsent.slice();
+  sender.close();
+  writer.bufferedBytes = 0;
+  sender.send(response(9));
+  assert.deepEqual(unsent, content);
 });

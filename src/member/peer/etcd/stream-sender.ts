@@ -59,7 +59,7 @@ export class StreamSender implements Flushable {
   /** Queues a message. Returns false if the queue is full. */
   send(message: Message): boolean {
     const pieces = this.#pieces;
-    // Under TLS, the last write has ended only after its flush.
+    // A write over TLS ends after `flush` has returned, so its memory becomes free only now.
     this.#reuseSent();
     if (pieces.bytes + this.#writer.bufferedBytes > STREAM_QUEUE_BYTES_MAX) return false;
     if (this.kind === 'msgapp' && message.kind === 'append') {
@@ -118,6 +118,8 @@ export class StreamSender implements Flushable {
   }
 
   #reuseSent(): void {
+    // A closed connection does not show that its write has ended.
+    if (this.#isOver) return;
     if (this.#pieces.bytes === 0 && this.#writer.bufferedBytes === 0) this.#pieces.reuseTaken();
   }
 
