@@ -15,7 +15,7 @@ const LOAD_PROCESSORS_MIN = 0.05;
 const QUIET_LOOKS = 3;
 /** The pool keeps the blocks that were needed within this many checks. */
 const POOL_LOOKS = 3;
-/** V8 counts dropped blocks as live, so under a light load it would keep those of a burst for a minute. */
+/** Dropping this much starts a collection. Under a light load, the next one could be a minute away. */
 const DROPPED_BYTES_MIN = 16 * 1024 * 1024;
 /** Under load the free pages are returned after this much CPU time, because using them again costs page faults. */
 const TRIM_CPU_MS_MIN = 500;
