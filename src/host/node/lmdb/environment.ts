@@ -26,6 +26,7 @@ import { syncDirOf } from '../fs/publish.js';
 import { loadPackage } from '../runtime/load-package.js';
 import { CachedPages } from './cached-pages.js';
 import { checkLmdbFile } from './check.js';
+import { closeLmdbFileOnExec } from './close-on-exec.js';
 import { DatabaseFile } from './database-file.js';
 import { commitFailure, readFailure, toBackendError } from './errors.js';
 import { prepareLmdbFiles, rewriteMetaPages } from './files.js';
@@ -168,6 +169,7 @@ export class LmdbEnvironment {
       await root?.close();
       throw toBackendError(error, path);
     }
+    closeLmdbFileOnExec(fd);
     if (needsMode) {
       chmodSync(path, 0o600);
       chmodSync(`${path}-lock`, 0o600);

@@ -5,6 +5,9 @@ import { loadPackage } from '../runtime/load-package.js';
 const PROT_READ = 1;
 const MAP_SHARED = 1;
 const MADV_RANDOM = 1;
+const F_GETFD = 1;
+const F_SETFD = 2;
+const FD_CLOEXEC = 1;
 
 export interface MappingCalls {
   readonly pageBytes: number;
@@ -17,6 +20,9 @@ export interface MappingCalls {
   /** Throws if the system refuses. */
   lock(address: number, bytes: number): void;
   unlock(address: number, bytes: number): void;
+  /** True if the descriptor is open, and stays so in a child process. */
+  isInherited(fd: number): boolean;
+  closeOnExec(fd: number): void;
 }
 
 function load(): MappingCalls | undefined {
@@ -28,6 +34,7 @@ function load(): MappingCalls | undefined {
     const madvise = libc.func('int madvise(intptr_t, size_t, int)');
     const mincore = libc.func('int mincore(intptr_t, size_t, uint8_t *)');
     const mlock = libc.func('int mlock(intptr_t, size_t)');
+    const fcntl = libc.func('int fcntl(int, int, int)');
     return {
       pageBytes: libc.func('int getpagesize()')(),
       map(fd, offset, bytes) {
@@ -42,6 +49,8 @@ function load(): MappingCalls | undefined {
         if (mlock(address, bytes) !== 0) throw new Error(`mlock: ${getSystemErrorName(-koffi.errno())}`);
       },
       unlock: libc.func('int munlock(intptr_t, size_t)'),
+      isInherited: (fd) => fcntl(fd, F_GETFD, 0) === 0,
+      closeOnExec: (fd) => fcntl(fd, F_SETFD, FD_CLOEXEC),
     };
   } catch {
     return undefined;
