@@ -25,18 +25,17 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 const textOf = (bytes: Uint8Array): string => (isUtf8(bytes) ? decoder.decode(bytes) : rawText(bytes));
 
-/** The four characters of each byte's escape, as one word. Only `--hex` needs them. */
-let hexEscapes: Uint32Array | undefined;
+const HEX_DIGITS = Buffer.from('0123456789abcdef');
 
 /** `\x66\x6f\x6f`, in ASCII. */
 export function hexEscaped(bytes: Uint8Array): Buffer {
-  hexEscapes ??= new Uint32Array(
-    new TextEncoder().encode(Array.from({ length: 256 }, (_, byte) => `\\x${hexByte(byte)}`).join('')).buffer,
-  );
-  // Node.js aligns the buffers of its pool to 8 bytes.
   const out = Buffer.allocUnsafe(4 * bytes.length);
-  const words = new Uint32Array(out.buffer, out.byteOffset, bytes.length);
-  for (let i = 0; i < bytes.length; i++) words[i] = hexEscapes[bytes[i]!]!;
+  for (let i = 0, at = 0; i < bytes.length; i++) {
+    out[at++] = 0x5c;
+    out[at++] = 0x78;
+    out[at++] = HEX_DIGITS[bytes[i]! >> 4]!;
+    out[at++] = HEX_DIGITS[bytes[i]! & 15]!;
+  }
   return out;
 }
 
