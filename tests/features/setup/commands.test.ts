@@ -99,6 +99,28 @@ test('an interrupted restore claims no data that it has not created, and blocks 
   await b.init();
 });
 
+test('a snapshot that is older than a restore gets a revision above that of the restored cluster', async (t) => {
+  const [a, b, c, d] = (await SetupHost.prepare(t, 'abcd')) as Four;
+  const revisionOf = async (host: SetupHost): Promise<number> =>
+    JSON.parse(await host.ctl('get', 'key', '-w', 'json')).header.revision;
+  await a.init();
+  await a.ctl('put', 'key', 'value');
+  const snapshot = join(a.folder, 'snapshot.db');
+  await a.ctl('snapshot', 'save', snapshot);
+  await a.kill();
+  const restore = `--restore-from=${snapshot}`;
+  await b.init(restore, `--cluster-file=${a.file}`, `--backup-url=${tempDir('archive')}`);
+  assert.equal(await revisionOf(b), 1_000_000_002);
+  await eventually(() => output('quoinutl', [`--cluster-file=${b.file}`, 'backup', 'verify']));
+  await b.kill();
+
+  await c.init(restore, `--cluster-file=${b.file}`, '--backup-url=');
+  assert.equal(await revisionOf(c), 2_000_000_002);
+  await c.kill();
+  await d.init(restore, `--cluster-file=${c.file}`, '--restore-bump-revision=3000000000');
+  assert.equal(await revisionOf(d), 3_000_000_002);
+});
+
 test('a restore waits for the old cluster to end, keeps or replaces the secret, and continues the backup', async (t) => {
   const [a, b, c, n] = (await SetupHost.prepare(t, 'abcn')) as Four;
   const archive = tempDir('archive');

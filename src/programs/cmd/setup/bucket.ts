@@ -3,8 +3,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { backupKeysOf, type ClusterFile } from '../../../host/cluster-file/index.js';
 import { type Location, LocationError, parseLocation } from '../../../host/node/backup/location.js';
 import { openArchive } from '../../../host/node/backup/open-archive.js';
-import { type Archive, BackupError, isRecent, summarizeAll } from '../../../member/backup/index.js';
+import {
+  type Archive,
+  BackupError,
+  isRecent,
+  REVISION_STEP,
+  restoredRevision,
+  summarizeAll,
+} from '../../../member/backup/index.js';
 import { CommandError } from '../../tool/command-error.js';
+import { bumpTo } from '../../utl/commands/backup-bump.js';
+import { statusOfFile } from '../../utl/commands/snapshot-status.js';
 import type { Host } from './host.js';
 
 /** A busy cluster uploads every second. */
@@ -54,6 +63,21 @@ export async function tryBackup(file: ClusterFile, { service }: Host): Promise<b
         : 'Check that the directory is writable';
     throw new CommandError(`the backup cannot be written${user}: ${error.message}. ${remedy}`);
   });
+}
+
+/** Resolves with the bump that takes a snapshot above every revision in the old cluster's backup, or undefined if that cannot tell. */
+export async function bumpAboveBackup(snapshot: string, old: ClusterFile): Promise<number | undefined> {
+  if (old.backupUrl === undefined) return undefined;
+  const summaries = await withArchive(locationOf(old.backupUrl, 'backup-url'), old, summarizeAll).catch(
+    (error: unknown) => {
+      // The loss of the backup may be the reason for this restore.
+      if (!(error instanceof BackupError)) throw error;
+      console.error(`warning: the old backup cannot be read: ${error.message}`);
+      return [];
+    },
+  );
+  if (summaries.length === 0) return undefined;
+  return Math.max(REVISION_STEP, bumpTo(restoredRevision(summaries), statusOfFile(snapshot, {}).revision));
 }
 
 export async function refuseGrowingArchive(location: Location, file: ClusterFile): Promise<void> {

@@ -16,6 +16,8 @@ import { readServerConfig } from '../../../host/config/server-config.js';
 import { layoutOf } from '../../../host/data-dir/takeover/layout.js';
 import { Server } from '../../../host/embed/server.js';
 import { SYSTEM } from '../../../host/embed/supervision.js';
+import type { Location } from '../../../host/node/backup/location.js';
+import { REVISION_STEP } from '../../../member/backup/index.js';
 import { isRunning } from '../../../member/lifecycle/index.js';
 import { computeMemberId } from '../../../store/membership/index.js';
 import { targetOf } from '../../tool/archive-flags.js';
@@ -23,12 +25,19 @@ import { CommandError } from '../../tool/command-error.js';
 import { StepProgress } from '../../tool/step-progress.js';
 import { readIntactLog } from '../../utl/data-dir/stopped-member.js';
 import { refuseForeignAddress, refuseUsedPorts } from './addresses.js';
-import { locationOf, refuseGrowingArchive, tryBackup } from './bucket.js';
+import { bumpAboveBackup, locationOf, refuseGrowingArchive, tryBackup } from './bucket.js';
 import { descendsFrom, Host, hasOrigin } from './host.js';
 import { Peers } from './peers.js';
 import { startMember } from './start.js';
 
-const RESTORE_FLAGS = ['cluster-file', 'new-secret', 'timeline', 'to-time', 'to-revision'];
+const RESTORE_FLAGS = [
+  'cluster-file',
+  'new-secret',
+  'timeline',
+  'to-time',
+  'to-revision',
+  'restore-bump-revision',
+];
 
 /** A directory is stored by its absolute path, because the member runs elsewhere. */
 function absoluteUrl(url: string, flag: string): string {
@@ -47,7 +56,31 @@ function newFileOf(given: Arguments, host: Host, old: ClusterFile | undefined): 
   return newClusterFile({ ...places, oldBackupKeys: old === undefined ? [] : backupKeysOf(old) });
 }
 
-function restoreOf(given: Arguments, file: ClusterFile): RestoreConfig | undefined {
+const isSnapshot = (location: Location): boolean =>
+  location.kind === 'folder' && !statSync(location.path).isDirectory();
+
+/** An earlier restore may have raised the old cluster's revision above the snapshot's plus the default. */
+async function bumpOf(
+  given: Arguments,
+  location: Location,
+  old: ClusterFile | undefined,
+): Promise<number | undefined> {
+  if (given.isGiven('restore-bump-revision')) return given.number('restore-bump-revision');
+  if (old === undefined || location.kind !== 'folder' || !isSnapshot(location)) return undefined;
+  const bump = await bumpAboveBackup(location.path, old);
+  if (bump === undefined) {
+    console.error(
+      `warning: if the cluster has been restored since this file was saved, its revisions repeat. In that case give --restore-bump-revision=${2 * REVISION_STEP}, and add a billion for each further restore`,
+    );
+  }
+  return bump;
+}
+
+async function restoreOf(
+  given: Arguments,
+  file: ClusterFile,
+  old: ClusterFile | undefined,
+): Promise<RestoreConfig | undefined> {
   if (!given.isGiven('restore-from')) return undefined;
   const url = absoluteUrl(given.text('restore-from'), 'restore-from');
   const location = locationOf(url, 'restore-from');
@@ -56,7 +89,8 @@ function restoreOf(given: Arguments, file: ClusterFile): RestoreConfig | undefin
   // Without the old file there is no key, and an archive can be read only if it is not encrypted.
   const clusterFile = given.isGiven('cluster-file') ? file : undefined;
   const choice = { target: targetOf(given), timelineId: given.text('timeline') };
-  return { url, location, keyFile: '', clusterFile, ...choice, isStandby: false, bumpRevision: undefined };
+  const bumpRevision = await bumpOf(given, location, old);
+  return { url, location, keyFile: '', clusterFile, ...choice, isStandby: false, bumpRevision };
 }
 
 /** Two clusters with the same CA and passwords would both serve the applications. */
@@ -78,7 +112,8 @@ function sinkOf(progress: StepProgress): LogSink {
           'restoring the data',
           'percent' in fields ? Number(fields['percent']) / 100 : undefined,
         );
-      else if (level === 'warn' && /restore|backup|archive|timeline/.test(message)) progress.warn(message);
+      else if (level === 'warn' && /restore|revision|backup|archive|timeline/.test(message))
+        progress.warn(message);
     },
   };
 }
@@ -138,9 +173,8 @@ async function check(
       `${file.backupUrl} holds a backup, so this would be a second cluster. To add this host to the first, run "quoin join". To restore it, use --restore-from and --cluster-file. For a new cluster, choose another --backup-url`,
     );
   }
-  const isArchive =
-    restore !== undefined && (restore.location.kind === 's3' || statSync(restore.url).isDirectory());
-  if (isArchive && old !== undefined) await refuseGrowingArchive(restore.location, file);
+  if (restore !== undefined && !isSnapshot(restore.location) && old !== undefined)
+    await refuseGrowingArchive(restore.location, file);
   host.service?.stop();
   await refuseUsedPorts(host.listening);
   await refuseForeignAddress(host.addresses, host.listening);
@@ -158,7 +192,9 @@ async function draftOfData(host: Host, origin: string): Promise<ClusterFile | un
 /** Resolves with the file of the cluster, whether this command or an earlier one has created it. */
 async function create(given: Arguments, host: Host, old: ClusterFile | undefined): Promise<ClusterFile> {
   const fresh = newFileOf(given, host, old);
-  const source = ['restore-from', 'timeline', 'to-time', 'to-revision'].filter((flag) => given.isGiven(flag));
+  const source = ['restore-from', 'timeline', 'to-time', 'to-revision', 'restore-bump-revision'].filter(
+    (flag) => given.isGiven(flag),
+  );
   const origin = [
     'quoin init',
     ...source.map((flag) => `--${flag} ${given.text(flag)}`),
@@ -194,7 +230,7 @@ async function create(given: Arguments, host: Host, old: ClusterFile | undefined
     );
   }
   const file = draft !== undefined && isSame(draft) ? draft : fresh;
-  const restore = restoreOf(given, file);
+  const restore = await restoreOf(given, file, old);
   if (file === fresh) {
     host.refuseOccupied(old && file);
     await check(host, file, restore, old);

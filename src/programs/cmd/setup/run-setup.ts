@@ -15,7 +15,7 @@ import { init } from './init.js';
 import { join } from './join.js';
 
 const flag = (name: string, kind: ToolFlag['kind'], usage: string): ToolFlag => {
-  const empty = kind === 'bool' ? false : kind === 'string' ? '' : [];
+  const empty = kind === 'bool' ? false : kind === 'string' ? '' : kind === 'uint' ? 0 : [];
   return { name, kind, short: '', default: empty, usage };
 };
 
@@ -54,6 +54,11 @@ export const SETUP_COMMANDS = {
         'File of the cluster that is restored, or - for standard input; without it the result is a copy with its own secret',
       ),
       flag('new-secret', 'bool', 'Replace the secret of the cluster that is restored'),
+      flag(
+        'restore-bump-revision',
+        'uint',
+        'How much to raise the revision of a snapshot file (default: above all in the old backup, and at least a billion)',
+      ),
       flag('timeline', 'string', 'Timeline to restore, as `quoinutl backup list` shows it'),
       ...TARGET_FLAGS,
     ],

@@ -5,6 +5,10 @@ import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Command } from '../command.js';
 import { statusOfFile } from './snapshot-status.js';
 
+/** The bump, in whole billions, that takes a revision to `start` or just above. */
+export const bumpTo = (start: number, revision: number): number =>
+  start - Math.floor(revision / REVISION_STEP) * REVISION_STEP;
+
 export const backupBump: Command = {
   operands: '<filename> --from {archive}',
   example: 'backup bump backup.db --from s3://backups/prod',
@@ -20,6 +24,6 @@ export const backupBump: Command = {
         `${path} is already above every revision in the archive, so restore it without --bump-revision. Unless "quoinutl restore --output" has written it without a bump of your own, give the members a new --backup-url`,
       );
     }
-    console.log(start - Math.floor(revision / REVISION_STEP) * REVISION_STEP);
+    console.log(bumpTo(start, revision));
   },
 };

@@ -19,7 +19,7 @@ export const snapshotStatus: Command = {
 };
 
 /** Verifies the file. Throws CommandError. */
-export function statusOfFile(path: string, { progress }: LogSink): SnapshotStatus {
+export function statusOfFile(path: string, { progress }: Pick<LogSink, 'progress'>): SnapshotStatus {
   const source = openSnapshot(path, 'stat');
   try {
     const steps = readSnapshotStatus(checkedBoltFile(source, 'if-present', progress));
