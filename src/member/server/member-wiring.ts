@@ -167,7 +167,9 @@ export class MemberWiring {
   #newTurningAway({ electionMs }: MemberOptions, parts: MemberParts): TurningAway {
     const isMaintained = (): boolean =>
       this.snapshots.isReceiving || this.maintenance.defragmenter.holdsWrites;
-    return new TurningAway(electionMs, { ...parts, ...this, isMaintained });
+    const isMixed = (): boolean =>
+      parts.machine.cluster.list().some(({ id }) => parts.network?.failover?.letsCallsTimeOut?.(id));
+    return new TurningAway(electionMs, { ...parts, ...this, isMaintained, isMixed });
   }
 
   #newStalledLeader({ electionMs }: MemberOptions, parts: MemberParts): StalledLeader {

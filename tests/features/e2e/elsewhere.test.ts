@@ -5,7 +5,7 @@ import * as http2 from 'node:http2';
 import * as net from 'node:net';
 import { test } from 'node:test';
 import { connect } from '../../../src/programs/exports/client.js';
-import { ClusterProcess, eventually, skipWithoutServer } from '../../support/harness/index.js';
+import { ClusterProcess, eventually, findServer, skipWithoutServer } from '../../support/harness/index.js';
 
 const GO_CLIENT = { 'client-api-version': '3.7', 'user-agent': 'grpc-go/1.80.0' };
 
@@ -17,6 +17,25 @@ function watch(session: http2.ClientHttp2Session, metadata = {}): http2.ClientHt
   };
   return session.request({ ...head, ...metadata }).on('error', () => {});
 }
+
+test('beside etcd, a member that is cut off keeps the watch of a Go client that would have to log in', {
+  skip: skipWithoutServer('etcd'),
+}, async (t) => {
+  const cluster = await ClusterProcess.prepare('quoin', { size: 2 });
+  const [member, etcd] = [cluster.members[0]!, cluster.members[1]!];
+  etcd.replaceProgram(findServer('etcd')!);
+  await cluster.start();
+  const session = http2.connect(member.clientUrl).on('error', () => {});
+  t.after(async () => {
+    session.destroy();
+    await cluster.stop();
+  });
+  const staying = watch(session, { ...GO_CLIENT, token: 'a.1' }).resume();
+  const moving = watch(session, GO_CLIENT).resume();
+  await etcd.kill9();
+  await eventually(() => moving.readableEnded);
+  assert.equal(staying.readableEnded, false);
+});
 
 test('a member that is cut off asks its clients to connect again', {
   skip: skipWithoutServer('quoin'),

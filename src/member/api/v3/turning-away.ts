@@ -29,11 +29,22 @@ const AUTHENTICATE = '/etcdserverpb.Auth/Authenticate';
 const STREAMS = [WATCH, OBSERVE, KEEP_ALIVE];
 
 const requiresLeader = (call: ServerCall): boolean => call.metadata('hasleader') === 'true';
-const isGoClient = (call: ServerCall): boolean => movesOn(call) && !isOwnClient(call);
+export const isGoClient = (call: ServerCall): boolean => movesOn(call) && !isOwnClient(call);
 
 /** True if the client opens this stream again at another member. No client is known to do that for an election's observer. */
 const isResumed = (call: ServerCall): boolean =>
   call.path === WATCH ? movesWatches(call) : call.path === KEEP_ALIVE && movesOn(call);
+
+/** etcd's Go client logs in before each stream. */
+const logsInFor = (stream: ServerCall): boolean =>
+  stream.metadata('token') !== undefined &&
+  stream.metadata('user-agent')?.includes('grpc-go/') === true &&
+  movesOn(stream);
+
+/** A login that times out at a member which sends nobody away would end the watch for good. */
+function leavesWithoutLeader({ member }: ApiContext, stream: ServerCall): boolean {
+  return isResumed(stream) && !(stream.path === WATCH && logsInFor(stream) && member.turningAway.isMixed);
+}
 
 /** True if the member has lost its leader, and may be about to find that it is cut off. */
 const isLeaderless = ({ member }: ReadContext): boolean =>
@@ -86,11 +97,8 @@ export function isTurnedAway(context: ReadContext, call: ServerCall): boolean {
 /** Refuses a new stream, after a delay, because some clients open the next one without a pause. */
 export function turnStreamAway(context: ReadContext, call: StreamCall): void {
   const { member } = context;
-  // etcd's Go client logs in before each stream, and with two endpoints the stream's turn is then always this member. After
-  // REFUSED_STREAM, gRPC itself tries the next endpoint.
-  const hasLoggedIn =
-    call.metadata('token') !== undefined && call.metadata('user-agent')?.includes('grpc-go/');
-  const isRepeated = hasLoggedIn === true && movesOn(call);
+  // With two endpoints, the turn after a login is always this member's. After REFUSED_STREAM, gRPC itself tries the next endpoint.
+  const isRepeated = logsInFor(call);
   if (member.turningAway?.isLongCutOff && requiresLeader(call) && !(isRepeated && call.path === KEEP_ALIVE))
     return refuse(call, Reason.NO_LEADER);
   const delayMs = movesWatches(call) ? STREAM_REFUSAL_DELAY_MS : REFUSAL_DELAY_MS_MAX;
@@ -98,8 +106,9 @@ export function turnStreamAway(context: ReadContext, call: StreamCall): void {
 }
 
 /** Any other stream stays open, because its client would come back at once, or never. */
-function endsStream({ member: { turningAway } }: ApiContext, call: ServerCall): boolean {
-  if (turningAway.isCutOff && isResumed(call)) return true;
+function endsStream(context: ApiContext, call: ServerCall): boolean {
+  const { turningAway } = context.member;
+  if (turningAway.isCutOff && leavesWithoutLeader(context, call)) return true;
   return turningAway.cause === 'disk' && leavesStalledDisk(call);
 }
 
@@ -110,7 +119,10 @@ export function leavesStalledDisk(stream: ServerCall): boolean {
 /** `no leader` would end a stream for good, although the member may be about to find that it is cut off. */
 function refusesStream(context: ApiContext, call: ServerCall): boolean {
   if (context.member.isLearner) return false;
-  return endsStream(context, call) || (isLeaderless(context) && requiresLeader(call) && isResumed(call));
+  return (
+    endsStream(context, call) ||
+    (isLeaderless(context) && requiresLeader(call) && leavesWithoutLeader(context, call))
+  );
 }
 
 /** Returns the same services, with the checks before the methods that always need them. */

@@ -112,6 +112,10 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     return this.#links.get(peer)?.rewritesLocks === true;
   }
 
+  letsCallsTimeOut(peer: bigint): boolean {
+    return this.#links.get(peer)?.knowsDetours === false;
+  }
+
   hidesStalls(peer: bigint): boolean {
     return this.#links.get(peer)?.hidesStalls === true;
   }

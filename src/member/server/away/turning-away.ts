@@ -35,6 +35,8 @@ export interface TurningAwayParts {
   readonly sink: LogSink;
   /** True while a snapshot or a defragmentation keeps the backend from committing. */
   isMaintained(): boolean;
+  /** True if some member sends no clients away when it is cut off, as etcd does not. */
+  isMixed(): boolean;
 }
 
 export class TurningAway {
@@ -76,6 +78,11 @@ export class TurningAway {
 
   get isCutOff(): boolean {
     return this.#parts.contact.isCutOff;
+  }
+
+  /** See {@link TurningAwayParts.isMixed}. */
+  get isMixed(): boolean {
+    return this.#parts.isMixed();
   }
 
   /** See {@link LeaderContact.isLongCutOff}. */

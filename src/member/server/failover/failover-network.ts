@@ -82,6 +82,8 @@ export interface FailoverNetwork {
   rewritesLocks?(peer: bigint): boolean;
   /** True if the peer has announced that it applies entries while its log is stalled. */
   hidesStalls(peer: bigint): boolean;
+  /** True if the peer, when it last connected, ran a program that lets calls time out while it is cut off. */
+  letsCallsTimeOut?(peer: bigint): boolean;
 }
 
 export interface FailoverReceiver {
