@@ -89,5 +89,7 @@ export const REFUSAL_DELAY_MS_MAX = 500;
 export const PATIENT_CALL_MS = 60_000;
 export const PATIENT_DELAY_SHARE = 1 / 10;
 export const PATIENT_DELAY_MS_MAX = 7000;
+/** A call that needs a hung disk has waited for a second already, so its delay is shorter. The attempts last for about 25 s. */
+export const HUNG_DISK_DELAY_MS_MAX = 250;
 /** The attempts to open a stream are not limited, so this delay only prevents a busy loop. */
 export const STREAM_REFUSAL_DELAY_MS = 100;

@@ -230,3 +230,17 @@ test('a list begins again if its revision is compacted during a load', async () 
   await cold.settle();
   assert.equal(call.answer(RangeResponse).kvs.length, KEYS - 1);
 });
+
+test("etcd's Go client is refused after a delay, so that its attempts outlast a hang of all disks", async () => {
+  for (const fields of [{ key: keyOf(1) }, ALL]) {
+    const { cold, fixture } = await setUp();
+    const call = fixture.call('/etcdserverpb.KV/Range', RangeRequest, range(fields), {
+      'client-api-version': '3.7',
+    });
+    for (const [ms, status] of [[0], [1000], [249], [1, REFUSED]] as const) {
+      cold.clock.advance(ms);
+      await cold.settle({ hangs: true });
+      assert.equal(call.status, status);
+    }
+  }
+});

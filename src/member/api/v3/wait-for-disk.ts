@@ -1,9 +1,12 @@
 /** Lets a call wait for a record that is not cached, or sends it to another member if the disk hangs. */
+import type { ServerCall } from '../../../rpc/transport/index.js';
 import { Reason, type Refusal } from '../../../rpc/wire/index.js';
 import { afterLoad, isHung, whenHung } from '../../server/index.js';
 import type { Waiting } from '../fairness/fair-queue.js';
 import type { Share } from '../fairness/shares.js';
 import { type ReadContext, refuse } from './context.js';
+import { HUNG_DISK_DELAY_MS_MAX, REFUSAL_DELAY_SHARE } from './limits.js';
+import { isGoClient } from './turning-away.js';
 
 /** False for a standby and for the only voter, whose clients have nowhere else to go. */
 export function mayRefuseForDisk({ member, machine }: ReadContext): boolean {
@@ -13,6 +16,14 @@ export function mayRefuseForDisk({ member, machine }: ReadContext): boolean {
 export function hungDiskRefusal({ traffic }: ReadContext): Refusal {
   traffic.refusals.note('stalled-disk', 'sent a client to another member');
   return Reason.DISK_STALLED;
+}
+
+/** The disks of all members may hang together, and etcd's Go client would use up its attempts within two seconds. */
+export function refuseForHungDisk(context: ReadContext, call: ServerCall): void {
+  const refusal = hungDiskRefusal(context);
+  if (!isGoClient(call)) return refuse(call, refusal);
+  const delayMs = Math.ceil(Math.min(HUNG_DISK_DELAY_MS_MAX, call.timeoutMs * REFUSAL_DELAY_SHARE));
+  context.member.clock.setTimer(delayMs, () => refuse(call, refusal));
 }
 
 /** True if a call that needs a load should fail instead. */
@@ -42,7 +53,7 @@ export function waitForDisk(
   loading: Promise<void>,
 ): void {
   const { member, traffic } = context;
-  if (refusesLoads(context)) return refuse(waiting.call, hungDiskRefusal(context));
+  if (refusesLoads(context)) return refuseForHungDisk(context, waiting.call);
   // Background work competes for the disk, and the latency of writes does not show that.
   member.maintenance?.pacing.noteDelay();
   const run = (): void => {

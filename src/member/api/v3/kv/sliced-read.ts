@@ -9,7 +9,7 @@ import type { ResponseFile } from '../../fairness/response-files.js';
 import type { Share } from '../../fairness/shares.js';
 import { authRevisionOf, type ReadContext, refuse, tooLongFor } from '../context.js';
 import { AT_ONCE_MS_MAX } from '../limits.js';
-import { waitForDisk } from '../wait-for-disk.js';
+import { refusesLoads, waitForDisk } from '../wait-for-disk.js';
 
 export interface Reading {
   readonly call: ServerCall;
@@ -66,8 +66,10 @@ export abstract class SlicedRead implements LongRead {
     const { call, share, context } = this;
     this.loading = undefined;
     const run = (): void => context.traffic.reads.add(this);
+    // The refusal may be sent later.
+    const isRefused = refusesLoads(context);
     waitForDisk(context, share, { call, requestBytes: this.#requestBytes, run }, loading);
-    return call.finished && this.drop();
+    return (isRefused || call.finished) && this.drop();
   }
 
   #waitForMemory(): false {

@@ -26,7 +26,7 @@ import { alarmName } from '../../../../store/state-machine/index.js';
 import { identify, type Needed, refusalOf } from '../auth/credentials.js';
 import { type ApiContext, refuse } from '../context.js';
 import { replyWith, unaryMethod } from '../unary.js';
-import { awaitLoad, hungDiskRefusal, refusesLoads, waitForDisk } from '../wait-for-disk.js';
+import { awaitLoad, refuseForHungDisk, refusesLoads, waitForDisk } from '../wait-for-disk.js';
 import { BackendHash } from './backend-hash.js';
 import { downgradeMethod } from './downgrade.js';
 import { knownFault } from './readiness.js';
@@ -221,7 +221,7 @@ function hashMethod(context: ApiContext, backend: MaintainedBackend): MethodHand
       });
       if (loading !== undefined && refusesLoads(context)) {
         view.close();
-        return refuse(call, hungDiskRefusal(context));
+        return refuseForHungDisk(context, call);
       }
       // The queue of `waitForDisk` might drop the call without closing the view.
       if (loading !== undefined) return awaitLoad(context, loading, work);
