@@ -6,11 +6,12 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { readClusterFile } from '../../../src/host/cluster-file/index.js';
 import { eventually, tempDir } from '../../support/harness/index.js';
@@ -119,6 +120,26 @@ test('a snapshot that is older than a restore gets a revision above that of the 
   await c.kill();
   await d.init(restore, `--cluster-file=${c.file}`, '--restore-bump-revision=3000000000');
   assert.equal(await revisionOf(d), 3_000_000_002);
+});
+
+test("a restore uses the log directory and the backup's key of the settings that it keeps", async (t) => {
+  const [a] = (await SetupHost.prepare(t, 'a')) as [SetupHost];
+  const [archive, walDir, key] = [tempDir('archive'), join(a.folder, 'wal'), join(a.folder, 'key')];
+  await output('quoin', a.words('init', `--backup-url=${archive}`));
+  renameSync(join(a.dataDir, 'member/wal'), walDir);
+  writeFileSync(key, 'ab'.repeat(32));
+  appendFileSync(join(dirname(a.file), 'quoin.yml'), `wal-dir: ${walDir}\nbackup-key-file: ${key}\n`);
+  await a.init(`--backup-url=${archive}`);
+  await a.ctl('put', 'key', 'kept');
+  const list = () => output('quoinutl', ['backup', 'list', `--from=${archive}`, `--backup-key-file=${key}`]);
+  await eventually(async () => assert.match(await list(), /to revision 2 /));
+  await a.kill();
+
+  const restore = [`--restore-from=${archive}`, `--cluster-file=${a.file}`];
+  const advice = /quoinutl (copies set-aside .*)/.exec(await a.refusal('init', ...restore))![1]!;
+  await output('quoinutl', advice.split(' '));
+  await a.init(...restore);
+  assert.match(await a.ctl('get', 'key'), /kept/);
 });
 
 test('a restore waits for the old cluster to end, keeps or replaces the secret, and continues the backup', async (t) => {

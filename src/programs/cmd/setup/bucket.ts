@@ -1,6 +1,7 @@
 /** What `init` and `join` need to know about an archive. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { backupKeysOf, type ClusterFile } from '../../../host/cluster-file/index.js';
+import type { RestoreConfig } from '../../../host/config/backup.js';
 import { type Location, LocationError, parseLocation } from '../../../host/node/backup/location.js';
 import { openArchive } from '../../../host/node/backup/open-archive.js';
 import {
@@ -27,12 +28,14 @@ export function locationOf(url: string, flag: string): Location {
   }
 }
 
+type Source = Pick<RestoreConfig, 'location' | 'keyFile'>;
+
 async function withArchive<T>(
-  location: Location,
+  { location, keyFile }: Source,
   file: ClusterFile,
   work: (archive: Archive) => Promise<T>,
 ): Promise<T> {
-  const archive = await openArchive(location, '', { isPatient: false, keys: backupKeysOf(file) });
+  const archive = await openArchive(location, keyFile, { isPatient: false, keys: backupKeysOf(file) });
   return work(archive).finally(() => archive.store.close());
 }
 
@@ -51,7 +54,7 @@ export async function tryBackup(file: ClusterFile, { service }: Host): Promise<b
   const location = locationOf(file.backupUrl, 'backup-url');
   if (location.kind === 'folder') service?.refuseHidden(location.path);
   return withArchive(
-    location,
+    { location, keyFile: '' },
     file,
     (archive) => service?.asItsUser(() => trial(archive)) ?? trial(archive),
   ).catch((error: unknown) => {
@@ -66,22 +69,28 @@ export async function tryBackup(file: ClusterFile, { service }: Host): Promise<b
 }
 
 /** Resolves with the bump that takes a snapshot above every revision in the old cluster's backup, or undefined if that cannot tell. */
-export async function bumpAboveBackup(snapshot: string, old: ClusterFile): Promise<number | undefined> {
+export async function bumpAboveBackup(
+  snapshot: string,
+  old: ClusterFile,
+  keyFile: string,
+): Promise<number | undefined> {
   if (old.backupUrl === undefined) return undefined;
-  const summaries = await withArchive(locationOf(old.backupUrl, 'backup-url'), old, summarizeAll).catch(
-    (error: unknown) => {
-      // The loss of the backup may be the reason for this restore.
-      if (!(error instanceof BackupError)) throw error;
-      console.error(`warning: the old backup cannot be read: ${error.message}`);
-      return [];
-    },
-  );
+  const summaries = await withArchive(
+    { location: locationOf(old.backupUrl, 'backup-url'), keyFile },
+    old,
+    summarizeAll,
+  ).catch((error: unknown) => {
+    // The loss of the backup may be the reason for this restore.
+    if (!(error instanceof BackupError)) throw error;
+    console.error(`warning: the old backup cannot be read: ${error.message}`);
+    return [];
+  });
   if (summaries.length === 0) return undefined;
   return Math.max(REVISION_STEP, bumpTo(restoredRevision(summaries), statusOfFile(snapshot, {}).revision));
 }
 
-export async function refuseGrowingArchive(location: Location, file: ClusterFile): Promise<void> {
-  await withArchive(location, file, async (archive) => {
+export async function refuseGrowingArchive(source: Source, file: ClusterFile): Promise<void> {
+  await withArchive(source, file, async (archive) => {
     const ends = async () =>
       (await summarizeAll(archive))
         .filter((each) => isRecent(each, Date.now()))

@@ -184,6 +184,21 @@ export class Host {
     return Object.entries(wanted).every(([key, value]) => String(this.presentSettings?.get(key)) === value);
   }
 
+  /** Returns what the operator has added to the present settings, or an empty string. */
+  presentSetting(name: 'wal-dir' | 'backup-key-file'): string {
+    return this.presentSettings?.get(name)?.toString() ?? '';
+  }
+
+  /** True if the present configuration file stays when the host gets this cluster file. */
+  #keepsConfigFor(file: ClusterFile): boolean {
+    return this.present !== undefined && this.keepsSettings && this.present.backupUrl === file.backupUrl;
+  }
+
+  /** The `wal-dir` with which the member will run once the host has this cluster file. */
+  walDirFor(file: ClusterFile): string {
+    return this.#keepsConfigFor(file) ? this.presentSetting('wal-dir') : '';
+  }
+
   /** Refuses to replace data, or any files but those of the cluster from which `file` descends. */
   refuseOccupied(file: ClusterFile | undefined): void {
     const problem =
@@ -211,15 +226,27 @@ export class Host {
     const sudo = process.getuid?.() === 0 ? 'sudo ' : '';
     const foreign = this.#foreignFiles(file)?.path;
     const stamp = new Date().toISOString().replace(/\D/g, '').slice(0, 14);
+    const walDir = this.presentSetting('wal-dir');
+    const walFlag = (path: string): string =>
+      walDir !== '' && resolve(path) === resolve(this.#formerDataDir)
+        ? ` --wal-dir ${shellWord(walDir)}`
+        : '';
     const commands = [
       ...(this.service === undefined ? [] : ['systemctl stop quoin']),
-      ...this.#occupied.map((path) => `quoinutl copies set-aside --data-dir ${shellWord(path)}`),
+      ...this.#occupied.map(
+        (path) => `quoinutl copies set-aside --data-dir ${shellWord(path)}${walFlag(path)}`,
+      ),
       ...(foreign === undefined ? [] : [`mv ${shellWord(foreign)} ${shellWord(`${foreign}.old-${stamp}`)}`]),
     ];
     const stop = this.service === undefined ? ', stop its member, run this' : ', run this';
     return new CommandError(
       `${problem}, and nothing was changed. To set that aside${stop}, and repeat the command:\n${commands.map((each) => `  ${sudo}${each}`).join('\n')}`,
     );
+  }
+
+  /** The file with a further key of the backup, or an empty string. */
+  get backupKeyFile(): string {
+    return this.#given.text('backup-key-file') || this.presentSetting('backup-key-file');
   }
 
   /** Gives this process the bucket's credentials that the member will have. */
@@ -255,7 +282,7 @@ export class Host {
       syncParents(path);
     }
     this.giveToService(this.dataDir);
-    if (existsSync(this.draftPath)) this.clearUnfinishedRestore();
+    if (existsSync(this.draftPath)) this.clearUnfinishedRestore(file);
     rmSync(this.#tokenPath, { force: true });
     await this.#writePrivate(this.draftPath, originLine(origin) + clusterFileText(file));
   }
@@ -263,7 +290,7 @@ export class Host {
   /** Writes the other files, and then gives the cluster file its name. */
   async commit(file: ClusterFile): Promise<void> {
     await this.installCredentials(file);
-    if (this.present === undefined || !this.keepsSettings || this.present.backupUrl !== file.backupUrl) {
+    if (!this.#keepsConfigFor(file)) {
       const text = this.#configText(file);
       if (
         this.present !== undefined &&
@@ -287,8 +314,8 @@ export class Host {
   }
 
   /** Deletes what a restore has built before it failed or was killed. */
-  clearUnfinishedRestore(): void {
-    const folders = layoutOf(this.dataDir, '');
+  clearUnfinishedRestore(file: ClusterFile): void {
+    const folders = layoutOf(this.dataDir, this.walDirFor(file));
     if (this.hasData || !existsSync(restoreFolder(folders))) return;
     clearRestore(folders);
     removeRestoreFolders(folders);

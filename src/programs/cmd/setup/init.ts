@@ -33,6 +33,7 @@ import { startMember } from './start.js';
 const RESTORE_FLAGS = [
   'cluster-file',
   'new-secret',
+  'backup-key-file',
   'timeline',
   'to-time',
   'to-revision',
@@ -64,10 +65,11 @@ async function bumpOf(
   given: Arguments,
   location: Location,
   old: ClusterFile | undefined,
+  keyFile: string,
 ): Promise<number | undefined> {
   if (given.isGiven('restore-bump-revision')) return given.number('restore-bump-revision');
   if (old === undefined || location.kind !== 'folder' || !isSnapshot(location)) return undefined;
-  const bump = await bumpAboveBackup(location.path, old);
+  const bump = await bumpAboveBackup(location.path, old, keyFile);
   if (bump === undefined) {
     console.error(
       `warning: if the cluster has been restored since this file was saved, its revisions repeat. In that case give --restore-bump-revision=${2 * REVISION_STEP}, and add a billion for each further restore`,
@@ -78,6 +80,7 @@ async function bumpOf(
 
 async function restoreOf(
   given: Arguments,
+  { backupKeyFile: keyFile }: Host,
   file: ClusterFile,
   old: ClusterFile | undefined,
 ): Promise<RestoreConfig | undefined> {
@@ -89,8 +92,8 @@ async function restoreOf(
   // Without the old file there is no key, and an archive can be read only if it is not encrypted.
   const clusterFile = given.isGiven('cluster-file') ? file : undefined;
   const choice = { target: targetOf(given), timelineId: given.text('timeline') };
-  const bumpRevision = await bumpOf(given, location, old);
-  return { url, location, keyFile: '', clusterFile, ...choice, isStandby: false, bumpRevision };
+  const bumpRevision = await bumpOf(given, location, old, keyFile);
+  return { url, location, keyFile, clusterFile, ...choice, isStandby: false, bumpRevision };
 }
 
 /** Two clusters with the same CA and passwords would both serve the applications. */
@@ -121,10 +124,11 @@ function sinkOf(progress: StepProgress): LogSink {
 /** Resolves with the other peer URLs of the restored state. A second run completes the data of one that was interrupted. */
 async function createData(
   host: Host,
+  file: ClusterFile,
   restore: RestoreConfig | undefined,
   old: ClusterFile | undefined,
 ): Promise<readonly string[]> {
-  const settings = { ...host.settings(), 'cluster-file': host.draftPath };
+  const settings = { ...host.settings(), 'cluster-file': host.draftPath, 'wal-dir': host.walDirFor(file) };
   const command = readServerConfig(
     Object.entries(settings).map(([name, value]) => `--${name}=${value}`),
     {},
@@ -149,7 +153,7 @@ async function createData(
   try {
     await server.start();
   } catch (error) {
-    host.clearUnfinishedRestore();
+    host.clearUnfinishedRestore(file);
     throw new CommandError(
       (error as Error).message.replaceAll(/start the members with/g, 'repeat this command with'),
     );
@@ -174,7 +178,7 @@ async function check(
     );
   }
   if (restore !== undefined && !isSnapshot(restore.location) && old !== undefined)
-    await refuseGrowingArchive(restore.location, file);
+    await refuseGrowingArchive(restore, file);
   host.service?.stop();
   await refuseUsedPorts(host.listening);
   await refuseForeignAddress(host.addresses, host.listening);
@@ -184,7 +188,10 @@ async function check(
 async function draftOfData(host: Host, origin: string): Promise<ClusterFile | undefined> {
   if (!hasOrigin(host.draftPath, origin)) return undefined;
   const draft = readClusterFile(host.draftPath);
-  const { intact } = await readIntactLog({ ...layoutOf(host.dataDir, ''), path: host.dataDir });
+  const { intact } = await readIntactLog({
+    ...layoutOf(host.dataDir, host.walDirFor(draft)),
+    path: host.dataDir,
+  });
   const memberId = computeMemberId(SYSTEM.sha1, [host.peerUrl], host.restoredToken ?? draft.token);
   return intact?.metadata?.memberId === memberId ? draft : undefined;
 }
@@ -230,13 +237,13 @@ async function create(given: Arguments, host: Host, old: ClusterFile | undefined
     );
   }
   const file = draft !== undefined && isSame(draft) ? draft : fresh;
-  const restore = await restoreOf(given, file, old);
+  const restore = await restoreOf(given, host, file, old);
   if (file === fresh) {
     host.refuseOccupied(old && file);
     await check(host, file, restore, old);
     await host.begin(file, origin);
   }
-  const former = await createData(host, restore, old).catch((error: unknown) => {
+  const former = await createData(host, file, restore, old).catch((error: unknown) => {
     if (!host.hasData) host.abandon();
     throw error;
   });

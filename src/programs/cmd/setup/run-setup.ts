@@ -53,6 +53,11 @@ export const SETUP_COMMANDS = {
         'string',
         'File of the cluster that is restored, or - for standard input; without it the result is a copy with its own secret',
       ),
+      flag(
+        'backup-key-file',
+        'string',
+        "Further key with which to read the old backup (default: that of this host's settings)",
+      ),
       flag('new-secret', 'bool', 'Replace the secret of the cluster that is restored'),
       flag(
         'restore-bump-revision',
