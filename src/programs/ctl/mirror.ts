@@ -31,6 +31,8 @@ const AFTER_COMPACTION =
   'The mirror cannot resume, because the source no longer has the changes that it missed. Run it without --rev, so that it copies all keys again.';
 const AFTER_RESTORE =
   'The mirror cannot resume, because the source was restored or --rev is ahead of it. The destination may have the only copy of changes that the source has lost: save them with "quoinctl export" before you mirror to it again.';
+const EMPTY_SOURCE =
+  'The source has no keys in this range, and may have lost its data, so --prune deletes nothing. To empty the destination, use "quoinctl del".';
 
 /** A put, or without a value a deletion, at the destination. */
 interface Change {
@@ -106,8 +108,11 @@ export class Mirror {
     // A source that is not there at the start is probably a wrong address, so this call is not retried.
     const { header, count } = await this.#source.rpc.kv.range({ ...rangeOfSpan(span), countOnly: true });
     const { revision, clusterId } = header!;
-    if (this.#options.extraKeys === 'refuse') await this.#refuseExtraKeys(revision);
-    if (this.#options.extraKeys === 'prune') await this.#prune(revision, clusterId);
+    if (this.#options.extraKeys === 'refuse') await this.#refuseExtraKeys(revision, this.#flagAdvice);
+    if (this.#options.extraKeys === 'prune') {
+      if (count === 0) await this.#refuseExtraKeys(revision, EMPTY_SOURCE);
+      await this.#prune(revision, clusterId);
+    }
     let copied = 0;
     for await (const kvs of this.#pages('source', span, { revision })) {
       if (count > 0) this.#options.progress?.show('copying', copied / count);
@@ -117,7 +122,13 @@ export class Mirror {
     return revision;
   }
 
-  async #refuseExtraKeys(revision: number): Promise<void> {
+  get #flagAdvice(): string {
+    const prune =
+      this.#targetPrefix.length === 0 ? '--prune, which needs a prefix at the destination,' : '--prune';
+    return `Then add --keep to leave such keys, or ${prune} to delete them.`;
+  }
+
+  async #refuseExtraKeys(revision: number, advice: string): Promise<void> {
     let count = 0;
     let first: Uint8Array | undefined;
     for await (const keys of this.#extraKeys(revision)) {
@@ -125,10 +136,8 @@ export class Mirror {
       first ??= keys[0];
     }
     if (first === undefined) return;
-    const prune =
-      this.#targetPrefix.length === 0 ? '--prune, which needs a prefix at the destination,' : '--prune';
     throw new CommandError(
-      `the destination has ${count} ${count === 1 ? 'key' : 'keys'} that the source lacks, such as ${shownBytes(first)}, so nothing was copied. That may be the only copy: save it with "quoinctl export". Then add --keep to leave such keys, or ${prune} to delete them.`,
+      `the destination has ${count} ${count === 1 ? 'key' : 'keys'} that the source lacks, such as ${shownBytes(first)}, so nothing was copied. That may be the only copy: save it with "quoinctl export". ${advice}`,
     );
   }
 

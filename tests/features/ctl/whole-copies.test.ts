@@ -222,6 +222,7 @@ test('a mirror refuses keys that the source lacks, until it is told to keep or t
     [[], /has 5 keys/],
     [['--prune'], /every key of the destination/],
     [['--prefix=a/', '--no-dest-prefix', '--prune'], /every key of the destination/],
+    [['--prefix=lost/', '--dest-prefix=b/', '--prune'], /may have lost its data/],
     [[...range, '--prune', '--keep'], /choose one/],
     [[...range, '--prune', '--rev=2'], /--rev skips/],
   ] as const) {
