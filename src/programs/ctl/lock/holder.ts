@@ -71,7 +71,7 @@ export async function runHolding(terminal: Terminal, held: Lock, program: readon
         `These processes could not be ended, and run on without the lock: ${survivors.join(' ')}`,
       );
     throw new CommandError(
-      `the lock was lost (${held.signal.reason.message}), so the program was stopped. To outlast a longer outage, raise --ttl.`,
+      `the lock was lost (${held.signal.reason.message}), so the program was stopped. If an outage was the cause, raise --ttl.`,
     );
   } finally {
     for (const signal of IGNORED_SIGNALS) process.off(signal, ignore);
