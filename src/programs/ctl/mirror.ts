@@ -28,7 +28,7 @@ const RETRY_MS = 1000;
 const RETRY_TIMEOUT_MS = 20_000;
 const RETRY_TIMEOUT_MS_MAX = 160_000;
 const AFTER_COMPACTION =
-  'The mirror cannot resume, because the source no longer has the changes that it missed. Run it without --rev, so that it copies all keys again.';
+  'The mirror cannot resume, because the source no longer has the changes that it missed. Run it without --rev, so that it copies all keys again. If the source was restored, the destination may have the only copy of its lost changes: first save them with "quoinctl export".';
 const AFTER_RESTORE =
   'The mirror cannot resume, because the source was restored or --rev is ahead of it. The destination may have the only copy of changes that the source has lost: save them with "quoinctl export" before you mirror to it again.';
 const EMPTY_SOURCE =

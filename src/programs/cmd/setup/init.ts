@@ -27,7 +27,7 @@ import { readIntactLog } from '../../utl/data-dir/stopped-member.js';
 import { refuseForeignAddress, refuseUsedPorts } from './addresses.js';
 import { bumpAboveBackup, locationOf, refuseGrowingArchive, tryBackup } from './bucket.js';
 import { descendsFrom, Host, hasOrigin } from './host.js';
-import { Peers } from './peers.js';
+import { FOREIGN_CERTIFICATE, Peers } from './peers.js';
 import { startMember } from './start.js';
 
 const RESTORE_FLAGS = [
@@ -100,6 +100,13 @@ async function restoreOf(
 async function refuseLeader(old: ClusterFile, host: Host, urls: readonly string[]): Promise<void> {
   const peers = await Peers.open(old, host);
   const view = await peers.poller.current([...(await peers.explore(urls)).values()].filter(isRunning));
+  // The address may belong to another cluster by now, which must not prevent a restore.
+  for (const [url, problem] of peers.problems) {
+    if (problem === FOREIGN_CERTIFICATE)
+      console.error(
+        `warning: something runs at ${url} with another certificate. If it is an old member, stop it before clients use the new cluster`,
+      );
+  }
   if (view === undefined) return;
   throw new CommandError(
     `the member at ${view.cluster.peerUrl} has a leader, so nothing is restored. To add this host to that cluster, run "quoin join". To replace the cluster, stop all its members first`,

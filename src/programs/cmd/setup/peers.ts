@@ -88,9 +88,11 @@ export class Peers implements HttpClient {
 
 const SLOW_MS = 2000;
 
+export const FOREIGN_CERTIFICATE =
+  'its certificate is of another cluster, so the cluster file or the address is wrong, unless the members have their own peer-cert-file';
+
 function causeOf({ code = '', message }: NodeJS.ErrnoException): string {
   if (code === 'ECONNREFUSED') return 'nothing listens on that port';
-  if (/CERT|UNABLE_TO_/.test(code))
-    return 'its certificate is of another cluster, so the cluster file or the address is wrong';
+  if (/CERT|UNABLE_TO_/.test(code)) return FOREIGN_CERTIFICATE;
   return code === 'EPROTO' ? 'it does not use TLS, so it is no member of such a cluster' : message;
 }

@@ -48,7 +48,10 @@ async function print(log: FinalLog, call: Call): Promise<void> {
   const isJson = call.format === 'json';
   // The line would mix with the entries on the terminal, where a pipe usually ends too.
   const progress = stdout.isTTY || fstatSync(stdout.fd).isFIFO() ? undefined : call.log.progress;
-  stdout.on('error', exitForOutput);
+  stdout.on('error', (error) => {
+    progress?.clear();
+    exitForOutput(error);
+  });
   const out = new Output(stdout);
   let printed = 0;
   if (isJson) out.write('[');
