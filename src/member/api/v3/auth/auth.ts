@@ -10,7 +10,7 @@ import {
   isUtf8,
   MalformedError,
 } from '../../../../base/stdx/index.js';
-import type { MethodHandler, ServerCall } from '../../../../rpc/transport/index.js';
+import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.js';
 import {
   AuthDisableRequest,
   AuthEnableRequest,
@@ -47,6 +47,7 @@ import { authReason, wirePermission } from '../../../../store/state-machine/inde
 import { comparedPartOf } from '../../../server/index.js';
 import { type ApiContext, type ReadContext, refuse, refuseMalformed } from '../context.js';
 import { propose } from '../propose.js';
+import { isGoClient } from '../turning-away.js';
 import { replyWith, unaryMethod } from '../unary.js';
 import { whenReadable } from '../when-readable.js';
 import { identify } from './credentials.js';
@@ -97,6 +98,12 @@ export function loginMethod(
   );
 }
 
+/** etcd's Go client logs in before each stream, and ends a watch for good if that times out. A login is safe to repeat. */
+function refuseLogin(call: ServerCall, refusal: Refusal): void {
+  const isPassing = refusal.code === Status.UNAVAILABLE && refusal !== Reason.NO_LEADER;
+  refuse(call, isPassing && isGoClient(call) ? Reason.DISK_STALLED : refusal);
+}
+
 /** Checks the password, and responds with a token. A failure is logged with the caller's address. */
 export function logIn(
   context: ReadContext,
@@ -112,7 +119,7 @@ export function logIn(
       const fields = { user: excerptOf(name), remote: call.remoteAddress, error: outcome.message };
       context.log.log('warn', 'invalid authentication was requested', fields);
     }
-    refuse(call, outcome);
+    refuseLogin(call, outcome);
   };
   void context.logins.logIn(name, password, respond, call);
 }
@@ -308,7 +315,7 @@ function passwords(context: ApiContext): Methods {
   const authenticate = loginMethod(context, (call, request) => {
     context.member.readBarrier((refusal) => {
       if (call.finished) return;
-      if (refusal !== undefined) return refuse(call, refusal);
+      if (refusal !== undefined) return refuseLogin(call, refusal);
       logIn(context, call, request, () => headerOf(context));
     }, call);
   });
