@@ -11,7 +11,7 @@ const KEY = Buffer.from('k');
 const PUT = PutRequest.toBytes(PutRequest.create({ key: KEY }));
 const READ = RangeRequest.toBytes(RangeRequest.create({ key: KEY, serializable: true }));
 const REFUSED = 'etcdserver: too many requests';
-/** Node.js gives up a connection for which it has queued 5,000 frames, whatever the server does. */
+/** Node.js gives up a connection for which it has queued 5,000 frames, which includes calls that wait for a stream. */
 const QUEUED_FRAMES_MAX = 4000;
 
 /** Resolves with the error, or with `ok`. */
