@@ -1,5 +1,6 @@
 /** What `quoin init` and `quoin join` refuse, and how they restore. */
 import assert from 'node:assert/strict';
+import { execSync } from 'node:child_process';
 import {
   appendFileSync,
   copyFileSync,
@@ -139,6 +140,17 @@ test("a restore uses the log directory and the backup's key of the settings that
   const advice = /quoinutl (copies set-aside .*)/.exec(await a.refusal('init', ...restore))![1]!;
   await output('quoinutl', advice.split(' '));
   await a.init(...restore);
+  assert.match(await a.ctl('get', 'key'), /kept/);
+
+  // The log outlives the data.
+  await a.ctl('put', 'key', 'discarded');
+  await a.kill();
+  rmSync(a.dataDir, { recursive: true });
+  const again = [...restore, '--to-revision=2'];
+  const refusal = await a.refusal('init', ...again);
+  assert.match(refusal, /still has the log of a member/);
+  execSync(/find .*/.exec(refusal)![0]);
+  await a.init(...again);
   assert.match(await a.ctl('get', 'key'), /kept/);
 });
 

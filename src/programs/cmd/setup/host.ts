@@ -51,11 +51,12 @@ function defaultDirectories(): { configDir: string; dataDir: string } {
   };
 }
 
+const holdsLog = (walDir: string): boolean =>
+  existsSync(walDir) && readdirSync(walDir).some((name) => name.endsWith('.wal'));
+
 /** True if a member has run on the data directory, even if its log is lost. One that has only waited leaves neither file. */
 function holdsData(dataDir: string): boolean {
-  const walDir = join(dataDir, 'member/wal');
-  const hasLog = existsSync(walDir) && readdirSync(walDir).some((name) => name.endsWith('.wal'));
-  return hasLog || existsSync(join(dataDir, 'member', INCARNATION_NAME));
+  return holdsLog(join(dataDir, 'member/wal')) || existsSync(join(dataDir, 'member', INCARNATION_NAME));
 }
 
 /** True if `later` is the file of the same cluster, or of one that was restored from it. */
@@ -178,6 +179,12 @@ export class Host {
     return [...new Set([this.dataDir, this.#formerDataDir])].filter(holdsData);
   }
 
+  /** The `wal-dir` of the settings, if it has outlived the data. A member would rebuild its old state from that log. */
+  get #leftLog(): string[] {
+    const walDir = this.presentSetting('wal-dir');
+    return walDir !== '' && holdsLog(walDir) && !holdsData(this.#formerDataDir) ? [walDir] : [];
+  }
+
   /** True if the present settings agree with the flags, so that what the operator has added to them can stay. */
   get keepsSettings(): boolean {
     const wanted = { name: this.name, 'data-dir': this.dataDir, 'initial-advertise-peer-urls': this.peerUrl };
@@ -205,6 +212,12 @@ export class Host {
       this.#occupied.map((path) => `${path} already has the data of a member`)[0] ??
       this.#foreignFiles(file)?.problem;
     if (problem !== undefined) throw this.setAside(problem, file);
+    this.refuseLeftLog(file);
+  }
+
+  refuseLeftLog(file: ClusterFile | undefined): void {
+    const [path] = this.#leftLog;
+    if (path !== undefined) throw this.setAside(`${path} still has the log of a member`, file);
   }
 
   /** Returns what in the configuration directory must not be replaced, if anything. */
@@ -235,6 +248,10 @@ export class Host {
       ...(this.service === undefined ? [] : ['systemctl stop quoin']),
       ...this.#occupied.map(
         (path) => `quoinutl copies set-aside --data-dir ${shellWord(path)}${walFlag(path)}`,
+      ),
+      // The directory may be a mount point, so only its files are renamed.
+      ...this.#leftLog.map(
+        (path) => `find ${shellWord(path)} -maxdepth 1 -name '*.wal' -exec mv {} {}.old-${stamp} ';'`,
       ),
       ...(foreign === undefined ? [] : [`mv ${shellWord(foreign)} ${shellWord(`${foreign}.old-${stamp}`)}`]),
     ];
