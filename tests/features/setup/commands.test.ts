@@ -1,6 +1,5 @@
 /** What `quoin init` and `quoin join` refuse, and how they restore. */
 import assert from 'node:assert/strict';
-import { execSync } from 'node:child_process';
 import {
   appendFileSync,
   copyFileSync,
@@ -123,7 +122,7 @@ test('a snapshot that is older than a restore gets a revision above that of the 
   assert.equal(await revisionOf(d), 3_000_000_002);
 });
 
-test("a restore uses the log directory and the backup's key of the settings that it keeps", async (t) => {
+test("a restore uses the backup's key of the settings, and never the old log in their wal-dir", async (t) => {
   const [a] = (await SetupHost.prepare(t, 'a')) as [SetupHost];
   const [archive, walDir, key] = [tempDir('archive'), join(a.folder, 'wal'), join(a.folder, 'key')];
   await output('quoin', a.words('init', `--backup-url=${archive}`));
@@ -132,25 +131,17 @@ test("a restore uses the log directory and the backup's key of the settings that
   appendFileSync(join(dirname(a.file), 'quoin.yml'), `wal-dir: ${walDir}\nbackup-key-file: ${key}\n`);
   await a.init(`--backup-url=${archive}`);
   await a.ctl('put', 'key', 'kept');
+  await a.ctl('put', 'key', 'discarded');
   const list = () => output('quoinutl', ['backup', 'list', `--from=${archive}`, `--backup-key-file=${key}`]);
-  await eventually(async () => assert.match(await list(), /to revision 2 /));
+  await eventually(async () => assert.match(await list(), /to revision 3 /));
   await a.kill();
 
   const restore = [`--restore-from=${archive}`, `--cluster-file=${a.file}`];
-  const advice = /quoinutl (copies set-aside .*)/.exec(await a.refusal('init', ...restore))![1]!;
-  await output('quoinutl', advice.split(' '));
-  await a.init(...restore);
-  assert.match(await a.ctl('get', 'key'), /kept/);
-
-  // The log outlives the data.
-  await a.ctl('put', 'key', 'discarded');
-  await a.kill();
+  assert.match(await a.refusal('init', ...restore), /copies set-aside --data-dir \S+ --wal-dir /);
+  assert.match(await a.refusal('init', ...restore, '--restore-bump-revision=9007199254740991'), /at most/);
   rmSync(a.dataDir, { recursive: true });
-  const again = [...restore, '--to-revision=2'];
-  const refusal = await a.refusal('init', ...again);
-  assert.match(refusal, /still has the log of a member/);
-  execSync(/find .*/.exec(refusal)![0]);
-  await a.init(...again);
+  assert.match(await a.refusal('join', `--cluster-file=${a.file}`), /still has the log of a member/);
+  await a.init(...restore, '--to-revision=2');
   assert.match(await a.ctl('get', 'key'), /kept/);
 });
 

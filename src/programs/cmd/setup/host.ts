@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { homedir, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
-import { parseDocument, stringify } from 'yaml';
+import { type Document, parseDocument, stringify } from 'yaml';
 import type { Arguments } from '../../../base/flags/arguments.js';
 import { ToolFlagError } from '../../../base/flags/index.js';
 import { shellWord } from '../../../base/stdx/index.js';
@@ -179,12 +179,6 @@ export class Host {
     return [...new Set([this.dataDir, this.#formerDataDir])].filter(holdsData);
   }
 
-  /** The `wal-dir` of the settings, if it has outlived the data. A member would rebuild its old state from that log. */
-  get #leftLog(): string[] {
-    const walDir = this.presentSetting('wal-dir');
-    return walDir !== '' && holdsLog(walDir) && !holdsData(this.#formerDataDir) ? [walDir] : [];
-  }
-
   /** True if the present settings agree with the flags, so that what the operator has added to them can stay. */
   get keepsSettings(): boolean {
     const wanted = { name: this.name, 'data-dir': this.dataDir, 'initial-advertise-peer-urls': this.peerUrl };
@@ -192,18 +186,8 @@ export class Host {
   }
 
   /** Returns what the operator has added to the present settings, or an empty string. */
-  presentSetting(name: 'wal-dir' | 'backup-key-file'): string {
+  #presentSetting(name: 'wal-dir' | 'backup-key-file'): string {
     return this.presentSettings?.get(name)?.toString() ?? '';
-  }
-
-  /** True if the present configuration file stays when the host gets this cluster file. */
-  #keepsConfigFor(file: ClusterFile): boolean {
-    return this.present !== undefined && this.keepsSettings && this.present.backupUrl === file.backupUrl;
-  }
-
-  /** The `wal-dir` with which the member will run once the host has this cluster file. */
-  walDirFor(file: ClusterFile): string {
-    return this.#keepsConfigFor(file) ? this.presentSetting('wal-dir') : '';
   }
 
   /** Refuses to replace data, or any files but those of the cluster from which `file` descends. */
@@ -212,12 +196,15 @@ export class Host {
       this.#occupied.map((path) => `${path} already has the data of a member`)[0] ??
       this.#foreignFiles(file)?.problem;
     if (problem !== undefined) throw this.setAside(problem, file);
-    this.refuseLeftLog(file);
   }
 
-  refuseLeftLog(file: ClusterFile | undefined): void {
-    const [path] = this.#leftLog;
-    if (path !== undefined) throw this.setAside(`${path} still has the log of a member`, file);
+  /** A member would rebuild its old state from a log that has outlived its data. */
+  refuseLeftLog(): void {
+    const walDir = this.#presentSetting('wal-dir');
+    if (!this.keepsSettings || this.hasData || walDir === '' || !holdsLog(walDir)) return;
+    throw new CommandError(
+      `${walDir} still has the log of a member, but ${this.dataDir} has no data, so nothing was changed. Mount the data, or move the files of that log away, and repeat the command`,
+    );
   }
 
   /** Returns what in the configuration directory must not be replaced, if anything. */
@@ -239,7 +226,7 @@ export class Host {
     const sudo = process.getuid?.() === 0 ? 'sudo ' : '';
     const foreign = this.#foreignFiles(file)?.path;
     const stamp = new Date().toISOString().replace(/\D/g, '').slice(0, 14);
-    const walDir = this.presentSetting('wal-dir');
+    const walDir = this.#presentSetting('wal-dir');
     const walFlag = (path: string): string =>
       walDir !== '' && resolve(path) === resolve(this.#formerDataDir)
         ? ` --wal-dir ${shellWord(walDir)}`
@@ -248,10 +235,6 @@ export class Host {
       ...(this.service === undefined ? [] : ['systemctl stop quoin']),
       ...this.#occupied.map(
         (path) => `quoinutl copies set-aside --data-dir ${shellWord(path)}${walFlag(path)}`,
-      ),
-      // The directory may be a mount point, so only its files are renamed.
-      ...this.#leftLog.map(
-        (path) => `find ${shellWord(path)} -maxdepth 1 -name '*.wal' -exec mv {} {}.old-${stamp} ';'`,
       ),
       ...(foreign === undefined ? [] : [`mv ${shellWord(foreign)} ${shellWord(`${foreign}.old-${stamp}`)}`]),
     ];
@@ -263,7 +246,7 @@ export class Host {
 
   /** The file with a further key of the backup, or an empty string. */
   get backupKeyFile(): string {
-    return this.#given.text('backup-key-file') || this.presentSetting('backup-key-file');
+    return this.#given.text('backup-key-file') || this.#presentSetting('backup-key-file');
   }
 
   /** Gives this process the bucket's credentials that the member will have. */
@@ -299,15 +282,24 @@ export class Host {
       syncParents(path);
     }
     this.giveToService(this.dataDir);
-    if (existsSync(this.draftPath)) this.clearUnfinishedRestore(file);
+    if (existsSync(this.draftPath)) this.clearUnfinishedRestore();
     rmSync(this.#tokenPath, { force: true });
     await this.#writePrivate(this.draftPath, originLine(origin) + clusterFileText(file));
+  }
+
+  /** `init` always writes the log to the data directory, because a `wal-dir` may still have an old one. */
+  async dropWalDir(): Promise<void> {
+    if (this.#presentSetting('wal-dir') === '') return;
+    await this.#editSettings((settings) => settings.delete('wal-dir'));
+    console.log(
+      `The new log is in ${join(this.dataDir, 'member/wal')}, so wal-dir has been removed from the settings. To set it again, stop the member and move the log to an empty directory.`,
+    );
   }
 
   /** Writes the other files, and then gives the cluster file its name. */
   async commit(file: ClusterFile): Promise<void> {
     await this.installCredentials(file);
-    if (!this.#keepsConfigFor(file)) {
+    if (this.present === undefined || !this.keepsSettings || this.present.backupUrl !== file.backupUrl) {
       const text = this.#configText(file);
       if (
         this.present !== undefined &&
@@ -331,8 +323,8 @@ export class Host {
   }
 
   /** Deletes what a restore has built before it failed or was killed. */
-  clearUnfinishedRestore(file: ClusterFile): void {
-    const folders = layoutOf(this.dataDir, this.walDirFor(file));
+  clearUnfinishedRestore(): void {
+    const folders = layoutOf(this.dataDir, '');
     if (this.hasData || !existsSync(restoreFolder(folders))) return;
     clearRestore(folders);
     removeRestoreFolders(folders);
@@ -343,8 +335,13 @@ export class Host {
     await this.#writePrivate(this.#credentialsPath, this.#credentials);
     if (backupUrl === undefined || this.present === undefined || this.presentSettings === undefined) return;
     if (this.presentSettings.get('backup-credentials') === this.#credentialsPath) return;
+    await this.#editSettings((settings) => settings.set('backup-credentials', this.#credentialsPath));
+  }
+
+  /** Keeps the file's comments and its other settings. */
+  async #editSettings(edit: (settings: Document) => void): Promise<void> {
     const settings = parseDocument(readFileSync(this.configPath, 'utf8'), { version: '1.1' });
-    settings.set('backup-credentials', this.#credentialsPath);
+    edit(settings);
     await this.#writePublic(this.configPath, settings.toString({ lineWidth: 0 }));
   }
 

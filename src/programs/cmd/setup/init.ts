@@ -11,7 +11,7 @@ import {
   newToken,
   readClusterFile,
 } from '../../../host/cluster-file/index.js';
-import type { RestoreConfig } from '../../../host/config/backup.js';
+import { REVISION_BUMP_MAX, type RestoreConfig } from '../../../host/config/backup.js';
 import { readServerConfig } from '../../../host/config/server-config.js';
 import { layoutOf } from '../../../host/data-dir/takeover/layout.js';
 import { Server } from '../../../host/embed/server.js';
@@ -131,11 +131,10 @@ function sinkOf(progress: StepProgress): LogSink {
 /** Resolves with the other peer URLs of the restored state. A second run completes the data of one that was interrupted. */
 async function createData(
   host: Host,
-  file: ClusterFile,
   restore: RestoreConfig | undefined,
   old: ClusterFile | undefined,
 ): Promise<readonly string[]> {
-  const settings = { ...host.settings(), 'cluster-file': host.draftPath, 'wal-dir': host.walDirFor(file) };
+  const settings = { ...host.settings(), 'cluster-file': host.draftPath };
   const command = readServerConfig(
     Object.entries(settings).map(([name, value]) => `--${name}=${value}`),
     {},
@@ -160,7 +159,7 @@ async function createData(
   try {
     await server.start();
   } catch (error) {
-    host.clearUnfinishedRestore(file);
+    host.clearUnfinishedRestore();
     throw new CommandError(
       (error as Error).message.replaceAll(/start the members with/g, 'repeat this command with'),
     );
@@ -196,7 +195,7 @@ async function draftOfData(host: Host, origin: string): Promise<ClusterFile | un
   if (!hasOrigin(host.draftPath, origin)) return undefined;
   const draft = readClusterFile(host.draftPath);
   const { intact } = await readIntactLog({
-    ...layoutOf(host.dataDir, host.walDirFor(draft)),
+    ...layoutOf(host.dataDir, ''),
     path: host.dataDir,
   });
   const memberId = computeMemberId(SYSTEM.sha1, [host.peerUrl], host.restoredToken ?? draft.token);
@@ -250,10 +249,11 @@ async function create(given: Arguments, host: Host, old: ClusterFile | undefined
     await check(host, file, restore, old);
     await host.begin(file, origin);
   }
-  const former = await createData(host, file, restore, old).catch((error: unknown) => {
+  const former = await createData(host, restore, old).catch((error: unknown) => {
     if (!host.hasData) host.abandon();
     throw error;
   });
+  await host.dropWalDir();
   await host.commit(file);
   console.log(
     restore === undefined
@@ -274,6 +274,8 @@ export async function init(given: Arguments): Promise<void> {
     throw new ToolFlagError(
       `--${needless} needs --restore-from. To add this host to a cluster, run "quoin join"`,
     );
+  if (given.number('restore-bump-revision') > REVISION_BUMP_MAX)
+    throw new ToolFlagError(`--restore-bump-revision must be at most ${REVISION_BUMP_MAX}`);
   if (given.is('new-secret') && !given.isGiven('cluster-file'))
     throw new ToolFlagError('--new-secret needs the old --cluster-file');
   const old = given.isGiven('cluster-file') ? readClusterFile(given.text('cluster-file')) : undefined;

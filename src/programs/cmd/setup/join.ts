@@ -77,8 +77,8 @@ function refuseConflicts({ responses, view }: Found, others: readonly Member[], 
 /** Resolves with the number of voters that the cluster will have. */
 async function prepare(given: Arguments, file: ClusterFile, host: Host): Promise<number> {
   const isRepeated = host.present?.token === file.token && host.keepsSettings;
-  if (isRepeated) host.refuseLeftLog(file);
-  else host.refuseOccupied(file);
+  if (!isRepeated) host.refuseOccupied(file);
+  host.refuseLeftLog();
   const named = given.list('endpoints').map((text) => urlOf(parseAddress(text, 'endpoints'), PEER));
   const known = [...file.peerUrls, ...(isRepeated ? host.present!.peerUrls : [])];
   const peers = await Peers.open(file, host);
