@@ -90,8 +90,9 @@ class Episode {
     let isUp = await this.#recover(target, client, awaitsScrub);
     if (isUp && where !== undefined && !isLogPlace(place) && !hasRepaired()) {
       // A new file keeps this damage from adding to that of a later trial.
-      await client.unary('/etcdserverpb.Maintenance/Defragment', new Uint8Array(0));
+      const { code, message } = await client.unary('/etcdserverpb.Maintenance/Defragment', new Uint8Array(0));
       isUp = await this.#recover(target, client, false);
+      assert.ok(code === 0 || !isUp || hasRepaired(), `the damaged file was not replaced: ${message}`);
     }
     const outcome = isUp ? (hasRepaired() ? 'repaired' : 'unnoticed') : 'refused';
     return where === undefined && isUp
@@ -192,12 +193,15 @@ export async function runEpisode(
   ];
   const cluster = await ClusterProcess.launch('quoin', { size, flags });
   const episode = new Episode(prng, cluster);
+  /** A replay depends on timing, so a failure names the damage before it. */
+  const earlier: string[] = [];
   try {
     await episode.prepare();
     for (let done = 0; done < trials;) {
       const trial = await episode.trial(places);
       if (trial === undefined) continue;
       onTrial(trial);
+      earlier.push(`${episode.current}: ${trial.outcome}`);
       if (trial.outcome === 'refused') break;
       done++;
     }
@@ -205,7 +209,9 @@ export async function runEpisode(
     const logs = cluster.members.map(
       ({ name, log, exited }) => `--- ${name} ${JSON.stringify(exited) ?? 'runs'}\n${troubleIn(log)}`,
     );
-    throw new Error(`${episode.current}\n${(error as Error).message}\n${logs.join('\n')}`);
+    throw new Error(
+      [episode.current, (error as Error).message, ...logs, '--- earlier trials', ...earlier].join('\n'),
+    );
   } finally {
     episode.close();
     await cluster.stop();
