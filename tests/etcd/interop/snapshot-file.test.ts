@@ -37,6 +37,21 @@ const skip =
   skipWithoutServer('etcd') ||
   skipWithoutServer('quoin');
 
+async function countOf(program: string, file: string): Promise<number> {
+  return JSON.parse(await ok(program, 'snapshot', 'status', file, '-w', 'json')).totalKey;
+}
+
+/** etcdutl 3.5 counts all records, whereas quoinutl counts the live keys, as etcdutl 3.7 does. */
+async function assertSameStatus(file: string, format: string): Promise<void> {
+  const args = ['snapshot', 'status', file, '-w', format];
+  const [records, keys] = [await countOf(etcdutl, file), await countOf(quoinutl, file)];
+  const expected = withBoxTables(await ok(etcdutl, ...args)).replace(
+    new RegExp(`\\b${records}\\b`),
+    `${keys}`,
+  );
+  assert.equal(await ok(quoinutl, ...args), expected, format);
+}
+
 /** Keys of the large file; more with QUOIN_SNAPSHOT_KEYS. */
 const KEYS = Number(process.env['QUOIN_SNAPSHOT_KEYS'] ?? 20_000);
 const KEYS_PER_TXN = 100;
@@ -146,8 +161,7 @@ describe('a snapshot passes from etcd to Quoin and back', { skip }, () => {
 
   test('quoinutl reports the same status as etcdutl, in each format', async () => {
     for (const format of ['simple', 'json', 'fields', 'table']) {
-      const args = ['snapshot', 'status', original, '-w', format];
-      assert.equal(await ok(quoinutl, ...args), withBoxTables(await ok(etcdutl, ...args)), format);
+      await assertSameStatus(original, format);
     }
     const { hash: found } = JSON.parse(await ok(quoinutl, 'hashkv', original, '--write-out=json')) as {
       hash: number;
@@ -185,8 +199,7 @@ describe('a snapshot passes from etcd to Quoin and back', { skip }, () => {
     });
     assert.deepEqual(dump(again), expected);
     for (const format of ['simple', 'json', 'fields', 'table']) {
-      const args = ['snapshot', 'status', quoinFile, '-w', format];
-      assert.equal(await ok(quoinutl, ...args), withBoxTables(await ok(etcdutl, ...args)), format);
+      await assertSameStatus(quoinFile, format);
     }
   });
 
@@ -347,8 +360,8 @@ test(`a snapshot of ${KEYS} keys is the same on both sides`, { skip }, async () 
   await ok(etcdctl, '--endpoints', quoin.endpoint, 'snapshot', 'save', file);
   const hash = await hashOf(quoin);
   await quoin.stop();
-  const args = ['snapshot', 'status', file, '-w', 'json'];
-  assert.equal(await ok(quoinutl, ...args), await ok(etcdutl, ...args));
+  await assertSameStatus(file, 'json');
+  assert.equal(await countOf(quoinutl, file), KEYS);
   const again = join(dir, 'etcd.db');
   await passThrough('etcd', file, again, async (member) => assert.equal(await hashOf(member), hash));
   // At its start etcd numbers the state of its users, which there are none of.

@@ -10,6 +10,7 @@ import {
   ClusterProcess,
   eventually,
   MemberProcess,
+  RawClient,
   REPOSITORY_ROOT,
   runCommand,
   skipWithoutServer,
@@ -84,11 +85,15 @@ describe('fair shares', { skip: skipWithoutServer('quoin') }, () => {
     const [member, other] = cluster.members as [MemberProcess, MemberProcess];
     await other.kill9();
     await eventually(async () => assert.equal((await cluster.status(member))?.leader, 0n));
-    const writing = putAll(member, 1800, 'k', 10_000);
+    // Our own client would be sent to another member instead of waiting.
+    const client = new RawClient(member.endpoint);
+    t.after(() => client.close());
+    const request = encodePut(encodeUtf8('k'), new Uint8Array(10_000));
+    const writing = Array.from({ length: 1800 }, () => client.unary(PUT_PATH, request, {}, 60_000));
     assert.equal((await ctl(member, 'get', 'k', '--consistency=s')).code, 0);
     // The first error is for writes that were proposed, and the second for those that waited at the gate.
-    for (const outcome of Object.keys(await writing))
-      assert.match(outcome, /^(context deadline exceeded|etcdserver: request timed out)$/);
+    for (const { message } of await Promise.all(writing))
+      assert.match(message, /^(context deadline exceeded|etcdserver: request timed out)$/);
     await other.start();
     await eventually(async () => assert.deepEqual(await putAll(member, 3, 'k', 10_000), { ok: 3 }));
   });
