@@ -48,19 +48,17 @@ async function servesAndRepairs(t: TestContext, base: Base): Promise<void> {
   const second = start(t, options);
   await serves(second);
   const read = (): Promise<string> => second.exec('etcdctl', '--user=root:secret', 'get', 'key');
-  const starts = (): number => second.log.split('ready to serve client requests').length;
-  // A commit may find the damage before a read does, and the member then repairs itself without a signal.
+  process.kill(await second.pid(), 'SIGBUS');
+  await eventually(
+    () => assert.match(second.log, /"signal":"SIGBUS".*ready to serve client requests/s),
+    120_000,
+  );
+  truncateSync(join(volume, 'default.etcd/member/snap/db'), 8192);
   await eventually(async () => {
-    await eventually(read, 120_000);
-    const before = starts();
-    truncateSync(join(volume, 'default.etcd/member/snap/db'), 8192);
-    await eventually(async () => {
-      await read().catch(() => {});
-      return starts() > before;
-    }, 120_000);
-    assert.match(second.log, /"signal":"SIGBUS".*ready to serve client requests/s);
-    assert.doesNotMatch(second.log, /without native code/);
+    await read().catch(() => {});
+    assert.match(second.log, /database is damaged.*ready to serve client requests/s);
   }, 120_000);
+  assert.doesNotMatch(second.log, /without native code/);
   assert.equal(await eventually(read, 120_000), 'key\nvalue');
   assert.match(readFileSync(`/proc/${await second.pid()}/cmdline`, 'utf8'), /--disable-sigusr1/);
   assert.equal(readFileSync(`/proc/${await second.pid()}/comm`, 'utf8'), 'quoin\n');

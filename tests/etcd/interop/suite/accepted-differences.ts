@@ -129,7 +129,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     row: 'JSON with `1.0` for an integer, an unknown name of an enum, or base64 that is unpadded or URL-safe',
     accepts: ({ name, etcd, quoin }) =>
       name.startsWith('gateway: ') &&
-      failure(3, '(json: cannot unmarshal number 1.0|unknown value|illegal base64) .*').test(etcd) &&
+      failure(3, '(json: cannot unmarshal number 1.0|unknown value|.*illegal base64) .*').test(etcd) &&
       isOk(quoin),
   },
   {
