@@ -157,7 +157,9 @@ describe('a slow request names its slowest step', { skip: skipWithoutServer('quo
     const cluster = await ClusterProcess.launch('quoin');
     t.after(() => cluster.stop());
     const [follower] = await cluster.followers();
-    const disks = await Promise.all(cluster.members.map((member) => slowDisk(member, DELAY_MS)));
+    // With equal disks, it is chance whether the follower's own write ends before the quorum's.
+    const delayOf = (member: MemberProcess): number => (member === follower ? 4 : 1) * DELAY_MS;
+    const disks = await Promise.all(cluster.members.map((member) => slowDisk(member, delayOf(member))));
     t.after(() => disks.map((disk) => disk[Symbol.dispose]()));
     await assertStep(follower!, /^quorum$/, PUT, A_PUT);
   });
