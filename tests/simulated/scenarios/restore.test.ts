@@ -169,7 +169,7 @@ for (const origin of ['founded', 'restored from the same snapshot']) {
       for (const each of [a, b]) each.start();
       await killWhen(
         cluster,
-        () => [a, b].some(({ process }) => process?.member.machine.appliedTerm === 2),
+        () => [a, b].some(({ process }) => (process?.member.machine.appliedTerm ?? 0) >= 2),
         a,
         b,
       );
