@@ -67,7 +67,8 @@ async function withGrpcJs(endpoint: string): Promise<Imported> {
   try {
     const put: Call = (key) => client.kv.put({ key, value: VALUE }, patient);
     // Starting them in one turn can take grpc-js longer than the TTL, and it would not send its own renewals meanwhile.
-    const failures = await failuresOf(put, (key) => client.kv.range({ key }, patient), CALLS / 10);
+    // With 3,000 in a turn, Node.js closes the connection for its queued frames, also to etcd.
+    const failures = await failuresOf(put, (key) => client.kv.range({ key }, patient), CALLS / 30);
     const hasLock = (await client.lease.timeToLive({ id })).ttl > 0;
     if (hasLock) await client.lease.revoke({ id });
     return { failures, hasLock };
