@@ -1,5 +1,4 @@
 /** Programs that hold a lock while they start all their calls at once, on one connection with TLS. Every fourth call is a get. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { goProgram } from '../../../bench/go-program.js';
 import { connect } from '../../../src/programs/exports/client.js';
 import { TestClient } from '../../support/harness/clients/client.js';
@@ -7,6 +6,8 @@ import { channelCredentials, runCommand } from '../../support/harness/index.js';
 import { TRIAL_TIMEOUT_MS } from './limited-cluster.js';
 
 export const CALLS = 30_000;
+/** Node.js closes a connection for which it has queued 5,000 frames. */
+const GRPC_JS_CALLS_MAX = 3000;
 const TTL_SECONDS = 10;
 const VALUE = 'v'.repeat(100);
 
@@ -18,13 +19,12 @@ export interface Imported {
 
 type Call = (key: string) => Promise<unknown>;
 
-/** Other events are handled after every `callsPerTurn` calls. */
-async function failuresOf(put: Call, get: Call, callsPerTurn = CALLS): Promise<string[]> {
+async function failuresOf(put: Call, get: Call, openCallsMax = CALLS): Promise<string[]> {
   const failures: string[] = [];
   const calls: Promise<unknown>[] = [];
   for (let n = 1; n <= CALLS; n++) {
+    if (n > openCallsMax) await calls[n - 1 - openCallsMax];
     calls.push((n % 4 === 0 ? get : put)(`import/${n}`).catch((error) => failures.push(`${error}`)));
-    if (n % callsPerTurn === 0) await nextTurn();
   }
   await Promise.all(calls);
   return failures;
@@ -66,9 +66,7 @@ async function withGrpcJs(endpoint: string): Promise<Imported> {
   const renewing = setInterval(() => renewals.send({ id }), (TTL_SECONDS * 1000) / 3);
   try {
     const put: Call = (key) => client.kv.put({ key, value: VALUE }, patient);
-    // Starting them in one turn can take grpc-js longer than the TTL, and it would not send its own renewals meanwhile.
-    // With 3,000 in a turn, Node.js closes the connection for its queued frames, also to etcd.
-    const failures = await failuresOf(put, (key) => client.kv.range({ key }, patient), CALLS / 30);
+    const failures = await failuresOf(put, (key) => client.kv.range({ key }, patient), GRPC_JS_CALLS_MAX);
     const hasLock = (await client.lease.timeToLive({ id })).ttl > 0;
     if (hasLock) await client.lease.revoke({ id });
     return { failures, hasLock };

@@ -60,18 +60,13 @@ const ROUTES: Readonly<Record<string, Route>> = {
   haproxy: throughHaproxy,
 };
 
-/** HAProxy allows so few streams that the calls of grpc-js exceed Node.js's limit of queued frames. */
-const UNPLAYABLE = 'import-grpc-js-haproxy';
-
-export const IMPORTS = Object.entries(ROUTES)
-  .flatMap(([way, route]) =>
-    Object.entries(IMPORTERS).map(([client, importer]) => ({
-      name: `import-${client}-${way}`,
-      route,
-      importer,
-    })),
-  )
-  .filter(({ name }) => name !== UNPLAYABLE);
+export const IMPORTS = Object.entries(ROUTES).flatMap(([way, route]) =>
+  Object.entries(IMPORTERS).map(([client, importer]) => ({
+    name: `import-${client}-${way}`,
+    route,
+    importer,
+  })),
+);
 
 /** The trials share a cluster, and reach it through a follower. */
 export async function* importEach(setting: Setting, kinds: RegExp): AsyncGenerator<Result> {
