@@ -27,7 +27,12 @@ async function filledServer(): Promise<RunningServer> {
 }
 
 /** Runs a command whose errors go to a terminal. `screen` has both outputs in the order of their writes. */
-async function run({ endpoints }: RunningServer, line: string, onWrite = (_text: string): void => {}) {
+async function run(
+  { endpoints }: RunningServer,
+  line: string,
+  onWrite = (_text: string): void => {},
+  timeout = '60s',
+) {
   let screen = '';
   const stream = (): Writable =>
     new Writable({
@@ -38,7 +43,7 @@ async function run({ endpoints }: RunningServer, line: string, onWrite = (_text:
       },
     });
   const errors = Object.assign(stream(), { isTTY: true });
-  const env = { ETCDCTL_ENDPOINTS: endpoints.join(), ETCDCTL_COMMAND_TIMEOUT: '60s' };
+  const env = { ETCDCTL_ENDPOINTS: endpoints.join(), ETCDCTL_COMMAND_TIMEOUT: timeout };
   const terminal = new Terminal({ input: Readable.from([]), output: stream(), errors }, env);
   const code = await runCtl(line.split(' '), terminal, 'quoinctl');
   return { code, screen };
@@ -96,6 +101,17 @@ test('get --stream prints each piece as it arrives, and says if the output is in
   const cut = await run(server, 'get k m --stream --max-recv-bytes=900000');
   assert.equal(cut.code, 1);
   assert.match(cut.screen, /^k0\n.*The output is incomplete: it ends after \d+ keys/s);
+});
+
+test('the time limit of get --stream leaves out an output that blocks', async () => {
+  await using server = await filledServer();
+  let blockMs = 5000;
+  const block = (): void => {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, blockMs);
+    blockMs = 0;
+  };
+  const { code, screen } = await run(server, 'get --prefix k --stream', block, '4s');
+  assert.equal(code, 0, screen.slice(-200));
 });
 
 test('import prints the changes of each batch before it reads the current values of the next', async () => {

@@ -1,5 +1,6 @@
 import type { Arguments } from '../../../base/flags/arguments.js';
 import type { RpcClient } from '../../../host/node/client/rpc-client.js';
+import { systemClock } from '../../../host/node/clock.js';
 import {
   type KeyValue,
   type RangeRequest,
@@ -13,6 +14,8 @@ import { checkOneRange, keyRange } from '../key-range.js';
 import { rangeView } from '../print/kv-views.js';
 
 const UNSUPPORTED = 4;
+/** The client's own wait for a connection must end first, because its error names the cause. */
+const CONNECTING_MARGIN_MS = 250;
 /** Node.js keeps all output that a pipe has not taken yet, so a long list is printed in pieces. */
 const PRINTED_KEYS = 256;
 
@@ -81,14 +84,13 @@ export const get: Command = {
  * arrive, and are left out of it. The other formats begin with the header, which arrives last.
  */
 async function streamedRange(call: Call, { rpc }: RpcClient, request: RangeRequest): Promise<RangeResponse> {
-  // A terminal would hold up the stream until its time limit.
+  // A paused terminal could hold up the stream until its revision is compacted.
   const printsPieces = call.format === 'simple' && !(call.terminal.output as { isTTY?: boolean }).isTTY;
-  const options = { timeoutMs: call.number('command-timeout'), requireLeader: !request.serializable };
   let { header, more, count } = RangeResponse.create({});
   const kvs: KeyValue[] = [];
   let printed = 0;
   try {
-    for await (const piece of rpc.rangeStream(request, options)) {
+    for await (const piece of piecesOf(rpc, request, call.number('command-timeout'))) {
       if (printsPieces) {
         call.print(rangeView(piece, call.is('print-value-only')));
         printed += piece.kvs.length;
@@ -104,6 +106,35 @@ async function streamedRange(call: Call, { rpc }: RpcClient, request: RangeReque
     throw error;
   }
   return { header, kvs, more, count };
+}
+
+/** Only the waits for the member count towards the time limit, because printing a piece may wait for a stalled disk. */
+async function* piecesOf(
+  rpc: RpcClient['rpc'],
+  request: RangeRequest,
+  limitMs: number,
+): AsyncGenerator<RangeResponse> {
+  const late = new AbortController();
+  const options = { timeoutMs: 0, signal: late.signal, requireLeader: !request.serializable };
+  let dueAt = systemClock.now() + limitMs + CONNECTING_MARGIN_MS;
+  const arm = () =>
+    limitMs > 0
+      ? systemClock.setTimer(Math.max(0, dueAt - systemClock.now()), () => late.abort())
+      : undefined;
+  let timer = arm();
+  try {
+    for await (const piece of rpc.rangeStream(request, options)) {
+      timer?.cancel();
+      const pausedAt = systemClock.now();
+      yield piece;
+      dueAt += systemClock.now() - pausedAt;
+      timer = arm();
+    }
+  } catch (error) {
+    throw late.signal.aborted ? new CommandError('context deadline exceeded') : error;
+  } finally {
+    timer?.cancel();
+  }
 }
 
 export function rangeRequest(given: Arguments): RangeRequest {
