@@ -131,6 +131,7 @@ test('without a leader, quoinctl still reads what one member knows', { skip }, a
   for (const line of ['get city --consistency=s', 'get city --consistency=s --stream']) {
     assert.equal(await ok(`${at} ${line}`), 'city\nOslo\n');
   }
+  assert.match(JSON.stringify(await ctl(`${at} get city --stream`)), /etcdserver: no leader/);
   assert.match(await ok(`${at} txn`, { input: '\nget city --consistency=s\n\n\n' }), /Oslo/);
   assert.match(await ok(`${at} lease list`), /found 1 leases/);
   for (const line of ['member list --consistency=s', 'endpoint status', 'endpoint hashkv', 'defrag'])

@@ -14,8 +14,6 @@ import { checkOneRange, keyRange } from '../key-range.js';
 import { rangeView } from '../print/kv-views.js';
 
 const UNSUPPORTED = 4;
-/** The client's own wait for a connection must end first, because its error names the cause. */
-const CONNECTING_MARGIN_MS = 250;
 /** Node.js keeps all output that a pipe has not taken yet, so a long list is printed in pieces. */
 const PRINTED_KEYS = 256;
 
@@ -114,9 +112,12 @@ async function* piecesOf(
   request: RangeRequest,
   limitMs: number,
 ): AsyncGenerator<RangeResponse> {
+  const { key, serializable } = request;
+  let dueAt = systemClock.now() + limitMs;
+  // Only a call under the client's own time limit reports why the member cannot serve, such as that it has no leader.
+  await rpc.kv.range({ key, serializable, countOnly: true }, { requireLeader: !serializable });
   const late = new AbortController();
-  const options = { timeoutMs: 0, signal: late.signal, requireLeader: !request.serializable };
-  let dueAt = systemClock.now() + limitMs + CONNECTING_MARGIN_MS;
+  const options = { timeoutMs: 0, signal: late.signal, requireLeader: !serializable };
   const arm = () =>
     limitMs > 0
       ? systemClock.setTimer(Math.max(0, dueAt - systemClock.now()), () => late.abort())
