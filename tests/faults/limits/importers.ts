@@ -1,4 +1,4 @@
-/** Programs that hold a lock while they start all their calls at once, on one connection with TLS. Every fourth call is a get. */
+/** Programs that hold a lock while they start many calls at once, on one connection with TLS. Every fourth call is a get. */
 import { goProgram } from '../../../bench/go-program.js';
 import { connect } from '../../../src/programs/exports/client.js';
 import { TestClient } from '../../support/harness/clients/client.js';

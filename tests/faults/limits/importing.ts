@@ -77,7 +77,7 @@ export async function* importEach(setting: Setting, kinds: RegExp): AsyncGenerat
     for (const { name, route, importer } of chosen) {
       const [follower = cluster.processes.members[0]!] = await cluster.processes.followers();
       const { endpoint, close } = await route(follower.endpoint, setting.mebibytes);
-      let details = `${CALLS} calls at once`;
+      let details = `${CALLS} calls`;
       const quoin = await cluster.observe(async () => {
         const { failures, hasLock } = await importer(endpoint);
         details += `, of which ${failures.length} failed`;
