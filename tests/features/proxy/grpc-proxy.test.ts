@@ -174,6 +174,22 @@ describe('quoin grpc-proxy', { skip: skipWithoutServer(program) }, () => {
     clients.push(trusting);
     assert.equal((await trusting.get('tls'))?.value, 'yes');
   });
+
+  test("a revocation closes a caller's connection", async () => {
+    const authority = await TestAuthority.make('proxy');
+    const [{ cert, key }, leaked] = await Promise.all([authority.issue(), authority.issue()]);
+    const crl = `${authority.folder}/crl`;
+    await authority.revoke(crl, []);
+    const checks = [`--trusted-ca-file=${authority.ca}`, `--client-crl-file=${crl}`];
+    const { proxy } = await launch(`--cert-file=${cert}`, `--key-file=${key}`, ...checks);
+    const tls = { caFile: authority.ca, certFile: leaked.cert, keyFile: leaked.key };
+    const client = connect({ endpoints: proxy.endpoint, tls });
+    clients.push(client);
+    await client.put('revoked', 'not yet');
+    await authority.revoke(crl, [leaked.serial]);
+    await eventually(() => proxy.log.includes('closed the connections of a revoked certificate'));
+    await assert.rejects(client.get('revoked', { timeoutMs: 500 }));
+  });
 });
 
 describe("quoin grpc-proxy's command line", () => {

@@ -9,7 +9,7 @@ import { TLSSocket } from 'node:tls';
 import { canonicalAddress, must } from '../../../base/stdx/index.js';
 import { addressOf } from '../net/socket-address.js';
 import { type AlternativeNames, alternativeNames, commonNameOf } from './certificate-names.js';
-import { exclusionOf, foreignAddress, revocationOf } from './client-checks.js';
+import { exclusionOf, foreignAddress } from './client-checks.js';
 import { handshakeErrorText } from './go-errors.js';
 import { type HandshakeTap, tapHandshake } from './handshake-tap.js';
 import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS, TOO_MANY_HANDSHAKES } from './limits.js';
@@ -182,14 +182,18 @@ export class TlsAcceptor {
     this.#onSecure(socket, clientCertAuth ? commonNameOf(shown[0]!.source) : undefined);
   }
 
-  async #problemOf(shown: ShownCertificates, { material, host }: Handshake): Promise<string | undefined> {
-    const { settings } = this.#options.files;
+  async #problemOf(
+    shown: ShownCertificates,
+    { socket, material, host }: Handshake,
+  ): Promise<string | undefined> {
+    const { files } = this.#options;
+    const { settings } = files;
     const [certificate] = shown;
     if (certificate === undefined) return "tls: client didn't provide a certificate";
     const problem =
       distrustOf(shown, material.authorities(), { purpose: 'client' }) ??
       exclusionOf(certificate, settings) ??
-      (material.revoked === undefined ? undefined : revocationOf(shown, material.revoked));
+      files.checkRevocation(socket, shown);
     if (problem !== undefined || settings.skipClientSanVerification || host === undefined) return problem;
     return foreignAddress(certificate, canonicalAddress(host));
   }

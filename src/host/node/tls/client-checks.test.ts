@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { makeCertificate } from '../../../../tests/support/fixtures/node/certificate-fixture.js';
 import { alternativeNames, commonNameOf, hostMismatchText, isForHost } from './certificate-names.js';
-import { exclusionOf, foreignAddress, revocationOf } from './client-checks.js';
+import { exclusionOf, foreignAddress } from './client-checks.js';
 import { RevocationList } from './revocation-list.js';
 import { settingsToConnect, type TlsSettings } from './settings.js';
 import { loadX509Library } from './x509-library.js';
@@ -100,9 +100,8 @@ test('a serial number in a revocation list is revoked, in PEM or DER, with or wi
     const list = await x509.X509CrlGenerator.create({ ...base, ...dates, entries });
     for (const content of [Buffer.from(list.toString('pem')), Buffer.from(list.rawData)]) {
       const revoked = new RevocationList(content);
-      assert.equal(revocationOf([good!], revoked), undefined);
-      assert.equal(revocationOf([good!, bad!], revoked), 'transport: certificate serial 0a1b2c revoked');
-      assert.equal(revocationOf([high!], revoked), 'transport: certificate serial ff revoked');
+      const named = [good!, bad!, high!].map(({ source }) => revoked.has(source.serialNumber));
+      assert.deepEqual(named, [false, true, true]);
       assert.equal(revoked.has('7FFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFF'), true);
     }
   }

@@ -1,13 +1,11 @@
 /**
- * Checks of a client's certificate beyond its chain, as in etcd: it is not revoked, its name is allowed, and (for
+ * Checks of a client's certificate beyond its chain, as in etcd: its name is allowed, and (for
  * members) it comes from where it says.
  */
 import { addressesOf, namesOf } from '../net/host-resolver.js';
 import { alternativeNames, commonNameOf, hostMismatchText, isForHost } from './certificate-names.js';
 import type { ParsedCertificate } from './parsed-certificate.js';
-import type { RevocationList } from './revocation-list.js';
 import type { TlsSettings } from './settings.js';
-import type { ShownCertificates } from './shown-certificates.js';
 
 const NOT_ALLOWED = 'client certificate authentication failed';
 
@@ -22,12 +20,6 @@ export function exclusionOf(certificate: ParsedCertificate, settings: TlsSetting
   const name = commonNameOf(certificate.source);
   if (allowedNames.includes(name)) return undefined;
   return `${NOT_ALLOWED}: its common name ${JSON.stringify(name)} is not allowed`;
-}
-
-/** Why the certificate, or one that it came with, is revoked; undefined if none is. */
-export function revocationOf(shown: ShownCertificates, revoked: RevocationList): string | undefined {
-  const found = shown.find(({ source }) => revoked.has(source.serialNumber));
-  return found && `transport: certificate serial ${found.source.serialNumber.toLowerCase()} revoked`;
 }
 
 /** Why a certificate may not come from an address; undefined if it may. One without alternative names may. */

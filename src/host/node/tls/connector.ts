@@ -78,7 +78,8 @@ export async function secure(
     secured.on('error', fail);
     secured.once('secureConnect', () => {
       try {
-        const problem = problemOf(shownCertificates(secured, tap), name, files);
+        const shown = shownCertificates(secured, tap);
+        const problem = problemOf(shown, name, files) ?? files.checkRevocation?.(secured, shown);
         if (problem !== undefined && closingBytes !== undefined) {
           secured.off('error', fail).on('error', () => {});
           closeWith(secured, closingBytes(problem));

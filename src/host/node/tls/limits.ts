@@ -21,6 +21,8 @@ export const HANDSHAKE_INPUT_BYTES_MAX = 256 * 1024;
 export const FILES_WAIT_MS_MAX = 500;
 /** Without handshakes the files are checked this often, so that an overdue check falls back on recent content. */
 export const FILES_CHECK_INTERVAL_MS = 10_000;
+/** While a revocation list may close open connections, the files are checked this often. */
+export const REVOCATION_CHECK_MS = 1000;
 /** A check that takes this long is logged. No busy machine explains it. */
 export const FILES_HANG_MS = 5000;
 

@@ -1,14 +1,18 @@
 import assert from 'node:assert/strict';
-import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { TestAuthority } from '../../../../tests/support/harness/pki.js';
+import { parseCertificate } from './parsed-certificate.js';
 import { ReloadingFiles } from './reloading-files.js';
 import { settingsToConnect } from './settings.js';
 
 test('the certificate, the authorities and the revocation list are each reloaded while the others are unusable', async () => {
   const authority = await TestAuthority.make('reload');
   const { cert: certFile, key: keyFile, serial } = await authority.issue();
+  const shown = [parseCertificate(new X509Certificate(readFileSync(certFile)))];
   const [caFile, crlFile] = [join(authority.folder, 'bundle'), join(authority.folder, 'crl')];
   copyFileSync(authority.ca, caFile);
   await authority.revoke(crlFile, []);
@@ -21,7 +25,7 @@ test('the certificate, the authorities and the revocation list are each reloaded
   copyFileSync(renewed.key, keyFile);
   await authority.revoke(crlFile, [serial]);
   await files.refresh();
-  assert.equal(files.current().revoked!.has(serial), true);
+  assert.match(files.checkRevocation(new Socket(), shown)!, /revoked$/);
   assert.deepEqual(files.current().validities()[0], validity);
   assert.equal(files.current().authorities(), authorities);
 
@@ -33,5 +37,5 @@ test('the certificate, the authorities and the revocation list are each reloaded
   copyFileSync(renewed.cert, certFile);
   await files.refresh();
   assert.notDeepEqual(files.current().validities()[0], validity);
-  assert.equal(files.current().revoked!.has(serial), true);
+  assert.match(files.checkRevocation(new Socket(), shown)!, /revoked$/);
 });

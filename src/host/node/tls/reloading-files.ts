@@ -1,20 +1,22 @@
 /**
  * The current certificate, key, authorities and revocation list of one side. Each handshake reloads changed
- * files, so no restart is needed and no connection is lost. (etcd reloads certificates and revocation lists,
+ * files, so no restart is needed, and only the connections of revoked certificates are lost. (etcd reloads certificates and revocation lists,
  * but not authorities.) The three are reloaded separately, so that a half-finished renewal delays no revocation.
  */
 
 import { constants } from 'node:crypto';
+import type { Socket } from 'node:net';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import type { LogSink } from '../../../base/platform/index.js';
 import { type AuthorityPool, poolOf } from './authority-pool.js';
 import { FILES_WAIT_MS_MAX } from './limits.js';
 import { type PairFile, pairProblem } from './pair-problem.js';
 import { certificateBlocks } from './pem.js';
+import { RevocableConnections } from './revocable-connections.js';
 import { RevocationList } from './revocation-list.js';
 import { asksForCertificate, hasCertificate, type IssuedTls, type TlsSettings } from './settings.js';
 import { SharedCheck } from './shared-check.js';
-import { NO_CERTIFICATE_COMPRESSION } from './shown-certificates.js';
+import { NO_CERTIFICATE_COMPRESSION, type ShownCertificates } from './shown-certificates.js';
 import { systemAuthorities } from './system-authorities.js';
 import { earliestValidity, type Validity } from './validity.js';
 import { type Load, TlsFileError, WatchedFiles } from './watched-files.js';
@@ -29,7 +31,6 @@ export interface TlsMaterial {
   client(): SecureContext;
   /** Authorities for the other side: those of the file, or those of the system. */
   authorities(): AuthorityPool;
-  readonly revoked: RevocationList | undefined;
   /** One for each file with certificates. They are parsed at the first call. */
   validities(): readonly Validity[];
 }
@@ -53,6 +54,8 @@ export interface TlsSource {
   current(): TlsMaterial;
   /** Looks for changes. A handshake waits for this, which takes a bounded time. */
   refresh?(): Promise<void>;
+  /** Returns why one of the certificates is revoked. If none is, the socket is closed as soon as one comes to be. */
+  checkRevocation?(socket: Socket, shown: ShownCertificates): string | undefined;
 }
 
 /** Returns why a certificate must not be used, or undefined if it may. */
@@ -69,6 +72,7 @@ export class ReloadingFiles implements TlsSource {
   readonly #trusted: WatchedFiles<Authorities | undefined>;
   readonly #revoked: WatchedFiles<RevocationList | undefined>;
   readonly #check: SharedCheck | undefined;
+  readonly #revocable: RevocableConnections;
   #material: TlsMaterial;
 
   /** Throws {@link TlsFileError} if the files cannot be used. `problemOf` also judges each renewed certificate. */
@@ -92,10 +96,13 @@ export class ReloadingFiles implements TlsSource {
       crlFile === '' ? undefined : readRevoked(crlFile, load),
     );
     this.#material = this.#combine();
+    this.#revocable = new RevocableConnections(log, () => void this.refresh());
     const groups = [this.#revoked, this.#trusted, this.#pairs];
     const paths = groups.flatMap((group) => group.paths);
     const reload = async (group: WatchedFiles<unknown>): Promise<void> => {
-      if (await group.reload()) this.#material = this.#combine();
+      if (!(await group.reload())) return;
+      if (group === this.#revoked) this.#revocable.closeRevoked(this.#revoked.content!);
+      else this.#material = this.#combine();
     };
     const reloadAll = async (): Promise<void> => void (await Promise.all(groups.map(reload)));
     const warn = (): void =>
@@ -116,6 +123,16 @@ export class ReloadingFiles implements TlsSource {
     await this.#check?.run();
   }
 
+  checkRevocation(socket: Socket, shown: ShownCertificates): string | undefined {
+    const revoked = this.#revoked.content;
+    if (revoked === undefined) return undefined;
+    const serials = shown.map(({ source }) => source.serialNumber);
+    const found = serials.find((serial) => revoked.has(serial));
+    if (found !== undefined) return `transport: certificate serial ${found.toLowerCase()} revoked`;
+    this.#revocable.add(socket, serials);
+    return undefined;
+  }
+
   #combine(): TlsMaterial {
     const pairs = this.#pairs.content;
     const trusted = this.#trusted.content;
@@ -130,7 +147,6 @@ export class ReloadingFiles implements TlsSource {
       server: pairs.server && contextOf(options, pairs.server),
       client: () => (client ??= contextOf(options, pairs.client)),
       authorities: () => trusted?.pool ?? systemAuthorities(),
-      revoked: this.#revoked.content,
       validities: () =>
         (validities ??= [
           earliestValidity('cert-file', blocksOf(pairs.server)),

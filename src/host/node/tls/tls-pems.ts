@@ -42,7 +42,6 @@ export class TlsPems implements TlsSource {
       server: undefined,
       client: () => context,
       authorities: () => trusted ?? systemAuthorities(),
-      revoked: undefined,
       validities: () => [],
     };
   }
