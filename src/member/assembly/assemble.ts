@@ -16,7 +16,7 @@ import {
   turningAway,
   WatchTimes,
 } from '../api/index.js';
-import { type Bootstrapped, bootstrapMember } from '../lifecycle/index.js';
+import { type Bootstrapped, bootstrapMember, PresenceFile } from '../lifecycle/index.js';
 import {
   BackgroundWork,
   Logins,
@@ -25,6 +25,7 @@ import {
   MemoryBudget,
   Pacing,
   type PeerNetwork,
+  Presence,
   requestTimeoutFor,
   whenHung,
 } from '../server/index.js';
@@ -87,12 +88,16 @@ export async function assembleMember<B extends ReplaceableBackend, N extends Pee
       return peers.network;
     },
   });
+  const presenceFile = presenceFileOf(restored, ports);
+  if (presenceFile !== undefined) await presenceFile.load();
   const { member, watchable, traffic, openEnded } = newMember(restored, limits, ports);
   running = member;
+  const presence = presenceFile && new Presence(member, ports.logins.simpleTokenTtlMs, presenceFile);
   // This must exist before any entry is applied, because the log contains authentication requests.
   const logins = new (ports.Logins ?? Logins)(member, {
     ...ports.logins,
     random,
+    presence,
     tokenBytesMax: () => member.storageChecks.memory.plan.queueBytes,
   });
   keepIndexImage(member, ports);
@@ -122,7 +127,18 @@ export async function assembleMember<B extends ReplaceableBackend, N extends Pee
     context,
     ...must(peers, 'the network is open'),
   };
-  return withServices(settings, parts, openEnded, ports);
+  return withServices(settings, parts, openEnded, ports, () => presence?.noteReady());
+}
+
+/** Signed tokens carry their own time, and need none. */
+function presenceFileOf(
+  { options }: Bootstrapped,
+  { disk, memberDir, logins, closing }: AssemblyPorts<ReplaceableBackend, PeerNetwork>,
+): PresenceFile | undefined {
+  if (memberDir === undefined || logins.signer !== undefined) return undefined;
+  const file = new PresenceFile(disk, memberDir, options);
+  closing.add(() => file.writing);
+  return file;
 }
 
 function withServices<B extends ReplaceableBackend, N extends PeerNetwork>(
@@ -130,6 +146,7 @@ function withServices<B extends ReplaceableBackend, N extends PeerNetwork>(
   parts: Omit<AssembledMember<B, N>, 'services' | 'start' | 'serve'>,
   openEnded: OpenEndedCalls,
   ports: AssemblyPorts<B, N>,
+  onServing: () => void,
 ): AssembledMember<B, N> {
   const { member, watchable } = parts;
   const { closing, sink, random, newSha256 } = ports;
@@ -142,6 +159,7 @@ function withServices<B extends ReplaceableBackend, N extends PeerNetwork>(
     ),
     start: () => startPatiently(member, sink, closing, settings.comparesAtStart === true),
     serve(closeClientPort) {
+      onServing();
       startTasks(settings, parts, ports);
       const endOpenCalls = (): void => {
         if (!member.hasFailed) watchable.announceProgress();

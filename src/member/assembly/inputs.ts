@@ -64,6 +64,8 @@ export interface AssemblyPorts<B extends ReplaceableBackend, N extends PeerNetwo
   openNetwork(self: NetworkIdentity): N;
   /** Closes the peer port. It is called after the member has stopped, and before its log is closed. */
   closePeerPort(): void | Promise<void>;
+  /** Where the member notes when it was last up to date. Without it, a login counts as new whenever it is applied. */
+  readonly memberDir?: string | undefined;
   /** Saves a start from reading the whole backend. */
   readonly image?: IndexImageFile | undefined;
   /** For responses that do not fit into memory. */

@@ -28,6 +28,7 @@ export {
 export type { Opening, StartPorts } from './opening.js';
 export { askPeer, askRevisionAges } from './peer-report.js';
 export type { DatabaseVolume, IdlePorts, MemberFiles, PeerClient } from './ports.js';
+export { PresenceFile } from './presence-file.js';
 export { clearDamageMark, DAMAGE_MARK_NAME, damageMarkText, readDamageMark } from './repair/damage-mark.js';
 export { lastRevision } from './repair/last-write.js';
 export {

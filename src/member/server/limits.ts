@@ -183,6 +183,13 @@ export const SIGNED_LOGINS_MAX = 10_000;
 /** Expired tokens are forgotten this often. */
 export const TOKEN_SWEEP_MS = 1000;
 
+/** A member proves this often in a simple token's lifetime that it is up to date, so an absence seems at most a tenth of it longer. */
+export const PRESENCE_PROOFS_PER_TTL = 10;
+/** It looks at its clocks this often, so that it notices a jump before many logins are in doubt. */
+export const PRESENCE_CHECK_MS = 1000;
+/** A member that is away tries this often to return. */
+export const PRESENCE_RETRY_MS = 100;
+
 /** How long a leader that is being removed may take to transfer leadership: two round trips of up to 500 ms each. */
 export const HAND_OVER_MS_MAX = 2000;
 /** The interval for polling whether that transfer has completed. */

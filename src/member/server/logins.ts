@@ -22,6 +22,7 @@ import type { LoginListener } from '../../store/state-machine/index.js';
 import { LOGIN_TRIES_MAX, LOGINS_WAITING_MAX, SIGNED_LOGINS_MAX, TOKEN_SWEEP_MS } from './limits.js';
 import type { Member } from './member.js';
 import { overloaded } from './overload.js';
+import type { Presence } from './presence.js';
 import type { Requester } from './waiter.js';
 
 /** bcrypt reads only this many bytes of a password. Longer passwords are rejected, as in etcd. */
@@ -41,6 +42,8 @@ export interface LoginOptions {
   readonly random: Random;
   /** The memory for simple tokens. It is not a part of the data, so tokens never raise NOSPACE. Default: no limit. */
   readonly tokenBytesMax?: () => number;
+  /** Keeps out the logins that the member applies too late. Without it, each login counts as new. */
+  readonly presence?: Presence | undefined;
 }
 
 type LoginMember = Pick<Member, 'machine' | 'clock' | 'propose' | 'readBarrier'> & {
@@ -86,9 +89,12 @@ export class Logins implements LoginListener {
     this.#clock = member.clock;
     this.#tokens = new SimpleTokens(options.simpleTokenTtlMs);
     member.machine.listenToLogins(this);
+    if (options.presence !== undefined)
+      options.presence.onReturn = (isLate) => this.#tokens.invalidateIf(isLate);
   }
 
   onLogin(token: string, user: string): void {
+    if (this.#options.presence?.noteLogin(token) === false) return;
     this.#tokens.assign(token, user, this.#clock.now());
     this.#armSweep();
   }
@@ -103,6 +109,7 @@ export class Logins implements LoginListener {
 
   stop(): void {
     this.#sweep?.cancel();
+    this.#options.presence?.stop();
   }
 
   /** The simple tokens, or the signed ones that are cached. */
@@ -118,6 +125,7 @@ export class Logins implements LoginListener {
   /** The credentials of a token, if they are known without waiting. */
   known(token: string): Credentials | undefined {
     if (this.#options.signer === undefined) {
+      if (this.#options.presence?.doubts(token)) return undefined;
       const user = this.#tokens.use(token, this.#clock.now());
       // A simple token has its user's current permissions.
       return user === undefined ? undefined : { user, revision: this.#auth.revision };
@@ -138,17 +146,19 @@ export class Logins implements LoginListener {
     if (known !== undefined) return done(known);
     if (this.#options.signer !== undefined) return void this.#verify(this.#options.signer, token, done);
     if (!this.isAhead(token)) return done(undefined);
+    const { presence } = this.#options;
+    if (presence?.isAway) presence.prove();
     this.#member.readBarrier((refusal) => {
       const caller = this.known(token);
       done(caller, caller === undefined ? refusal : undefined);
     });
   }
 
-  /** True if another member may have issued the unknown token in an entry that is not applied here yet. */
+  /** True if another member may have issued the unknown token in an entry that is not applied here yet, or whose age is in doubt. */
   isAhead(token: string): boolean {
-    return (
-      this.#options.signer === undefined && (tokenIndex(token) ?? -1) >= this.#member.machine.appliedIndex
-    );
+    const { signer, presence } = this.#options;
+    if (signer !== undefined) return false;
+    return (tokenIndex(token) ?? -1) >= this.#member.machine.appliedIndex || presence?.doubts(token) === true;
   }
 
   async #verify(signer: TokenSigner, token: string, done: IdentifyContinuation): Promise<void> {
@@ -229,13 +239,14 @@ export class Logins implements LoginListener {
   }
 
   async #issue(user: string, authRevision: number, call?: Requester): Promise<Refusal | string> {
-    const { signer, random } = this.#options;
+    const { signer, random, presence } = this.#options;
     if (signer !== undefined) {
       if (authRevision !== this.#auth.revision) return Reason.AUTH_OLD_REVISION;
       return signer.canSign ? signer.sign(user, authRevision) : Reason.VERIFY_ONLY_KEY;
     }
     const token = randomTokenPart((length) => random.bytes(length));
     const body = TokenIssue.toBytes({ name: user, token, authRevision });
+    const proposedAt = presence?.moment();
     return new Promise((resolve) => {
       this.#member.propose(RequestKind.AUTHENTICATE, body, 0, body.length, {
         // A late token harms nobody, and a timeout would waste the hashing when many clients log in at once.
@@ -243,8 +254,10 @@ export class Logins implements LoginListener {
           return call?.finished === true;
         },
         reply: (message, start, end) => {
-          const isOld = authRevision !== this.#auth.revision;
-          resolve(isOld ? Reason.AUTH_OLD_REVISION : AuthenticateResponse.decode(message, start, end).token);
+          if (authRevision !== this.#auth.revision) return resolve(Reason.AUTH_OLD_REVISION);
+          const issued = AuthenticateResponse.decode(message, start, end).token;
+          presence?.noteOwnLogin(proposedAt!, issued);
+          resolve(issued);
         },
         finish: (code, message) => resolve({ code, message }),
       });

@@ -12,8 +12,8 @@ import { assert } from '../../base/stdx/index.js';
 import { Reason, type Refusal } from '../../rpc/wire/index.js';
 import { MemberCounters } from './member-counters.js';
 
-/** Called with undefined when the read may be served from the local state, or else with an error. */
-export type ReadContinuation = (refusal: Refusal | undefined) => void;
+/** Called with undefined when the read may be served from the local state, or else with an error. `index` is the read index, if it needed one. */
+export type ReadContinuation = (refusal: Refusal | undefined, index?: number) => void;
 
 interface WaitingRead {
   readonly read: ReadContinuation;
@@ -137,9 +137,10 @@ export class ReadBarrier {
   release(appliedIndex: number): void {
     this.#appliedIndex = appliedIndex;
     while (this.#confirmed.length > 0 && this.#confirmed[0]!.index! <= appliedIndex) {
-      for (const { read, phases } of this.#confirmed.shift()!.reads) {
+      const { reads, index } = this.#confirmed.shift()!;
+      for (const { read, phases } of reads) {
         phases?.enter?.('handle');
-        read(undefined);
+        read(undefined, index);
       }
     }
   }

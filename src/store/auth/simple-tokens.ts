@@ -93,6 +93,10 @@ export class SimpleTokens {
     for (const [token, holder] of this.#holders) if (holder.user === user) this.#holders.delete(token);
   }
 
+  invalidateIf(isInvalid: (token: string) => boolean): void {
+    for (const token of this.#holders.keys()) if (isInvalid(token)) this.#holders.delete(token);
+  }
+
   clear(): void {
     this.#holders.clear();
   }

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import type { TestClient } from '../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.js';
 import {
+  ClusterProcess,
   eventually,
   httpGet,
   lengthDelimited,
@@ -156,3 +157,32 @@ test(
       assert.equal(await codeOf('Authenticate', 'j\xf6rg', 'secret'), 13);
     }),
 );
+
+test('a member admits the logins that it has missed, unless it was away for longer than a token lives', async (t) => {
+  const cluster = await ClusterProcess.launch('quoin', { flags: [FAST_HASH] });
+  t.after(() => cluster.stop('SIGKILL'));
+  const away = (await cluster.followers())[0]!;
+  const client = connect((await cluster.leader()).endpoint);
+  t.after(() => client.close());
+  await prepare(client);
+  const logIn = async (): Promise<string> =>
+    (await eventually(() => client.auth.authenticate({ name: 'u', password: 'password' }))).token;
+  const readWith = async (token: string): Promise<void> => {
+    const reader = Object.assign(connect(away.endpoint), { token });
+    await reader.kv.range({ key: 'a' }).finally(() => reader.close());
+  };
+
+  await away.kill9();
+  const missed = await logIn();
+  await away.start();
+  await readWith(missed);
+
+  await away.stop();
+  const stoppedAt = performance.now();
+  const expired = await logIn();
+  away.addFlags('--auth-token-ttl=3');
+  await eventually(() => performance.now() - stoppedAt > 3000);
+  await away.start();
+  await assert.rejects(readWith(expired), /invalid auth token/);
+  await eventually(async () => readWith(await logIn()));
+});

@@ -5,6 +5,7 @@ import * as wire from '../../../src/rpc/wire/index.js';
 import type { SimHost } from '../../../src/simulation/sim/index.js';
 
 const TIMEOUT_MS = 10_000;
+const ROOT = { name: 'root', password: 'secret' };
 
 interface Codec<T> {
   create(fields: Partial<T>): T;
@@ -19,18 +20,29 @@ export class Client {
     this.#host = host;
   }
 
-  #call<Q, R>(method: string, request: Codec<Q>, response: Codec<R>, fields: Partial<Q>): Promise<R> {
+  #call<Q, R>(
+    method: string,
+    request: Codec<Q>,
+    response: Codec<R>,
+    fields: Partial<Q>,
+    token?: string,
+  ): Promise<R> {
     const host = this.#host;
     return new Promise((resolve, reject) => {
       if (host.state !== 'up') return reject(new Error(`${host.name} is ${host.state}`));
-      const call = host.call(`/etcdserverpb.${method}`, request.toBytes(request.create(fields)), {
-        message: (bytes) => {
-          resolve(response.decode(bytes));
-          return true;
+      const call = host.call(
+        `/etcdserverpb.${method}`,
+        request.toBytes(request.create(fields)),
+        {
+          message: (bytes) => {
+            resolve(response.decode(bytes));
+            return true;
+          },
+          end: (_code, text) => reject(new Error(text)),
+          lost: () => reject(new Error('the connection was lost')),
         },
-        end: (_code, text) => reject(new Error(text)),
-        lost: () => reject(new Error('the connection was lost')),
-      });
+        token,
+      );
       host.parts.queue.after(TIMEOUT_MS, 'timer', () => {
         if (!call.finished) call.cancel();
         reject(new Error('deadline exceeded'));
@@ -151,15 +163,33 @@ export class Client {
     return { ttls, stop: () => call.cancel() };
   }
 
+  /** Adds the user root, and enables authentication. */
+  async enableAuth(): Promise<void> {
+    await this.#call('Auth/UserAdd', wire.AuthUserAddRequest, wire.AuthUserAddResponse, ROOT);
+    const { AuthUserGrantRoleRequest: request, AuthUserGrantRoleResponse: response } = wire;
+    await this.#call('Auth/UserGrantRole', request, response, { user: 'root', role: 'root' });
+    await this.#call('Auth/AuthEnable', wire.AuthEnableRequest, wire.AuthEnableResponse, {});
+  }
+
+  async logIn(): Promise<string> {
+    return (await this.#call('Auth/Authenticate', wire.AuthenticateRequest, wire.AuthenticateResponse, ROOT))
+      .token;
+  }
+
+  rangeWith(token: string) {
+    return this.#call('KV/Range', wire.RangeRequest, wire.RangeResponse, { key: encodeUtf8('key') }, token);
+  }
+
   async members() {
     return (await this.#call('Cluster/MemberList', wire.MemberListRequest, wire.MemberListResponse, {}))
       .members;
   }
 
-  async add(url: string, isLearner = false): Promise<bigint> {
+  async add(url: string, isLearner = false, token?: string): Promise<bigint> {
     const fields = { peerUrls: [url], isLearner };
-    return (await this.#call('Cluster/MemberAdd', wire.MemberAddRequest, wire.MemberAddResponse, fields))
-      .member!.id;
+    return (
+      await this.#call('Cluster/MemberAdd', wire.MemberAddRequest, wire.MemberAddResponse, fields, token)
+    ).member!.id;
   }
 
   moveLeader(targetId: bigint) {

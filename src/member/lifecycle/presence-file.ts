@@ -1,0 +1,57 @@
+/**
+ * The file `member/presence`, which says when the member was last up to date. Losing it costs some clients a login, so it is
+ * overwritten in place and never synced, and a file that cannot be read counts as missing.
+ */
+import { type Disk, DiskError } from '../../base/platform/index.js';
+import { encodeUtf8 } from '../../base/stdx/index.js';
+import { writeAll } from '../../store/storage/index.js';
+import type { LastPresence, MemberOptions, PresenceStore } from '../server/index.js';
+import { readSmallFile } from './small-file.js';
+
+const FILE_NAME = 'presence';
+const TEXT = /^(\S+ \S+) (\d+) (\d+) *\n$/;
+/** Every text is padded to this length, so that it covers the previous one. */
+const LINE_LENGTH = 79;
+
+function ignoreDiskError(error: unknown): undefined {
+  if (!(error instanceof DiskError)) throw error;
+}
+
+export class PresenceFile implements PresenceStore {
+  found: LastPresence | undefined;
+  /** The write in progress. There is never a second one, because a disk that hangs would keep a thread for each. */
+  writing: Promise<void> | undefined;
+  readonly #disk: Disk;
+  readonly #memberDir: string;
+  readonly #ids: string;
+
+  constructor(disk: Disk, memberDir: string, member: Pick<MemberOptions, 'clusterId' | 'memberId'>) {
+    this.#disk = disk;
+    this.#memberDir = memberDir;
+    this.#ids = `${member.clusterId.toString(16)} ${member.memberId.toString(16)}`;
+  }
+
+  async load(): Promise<void> {
+    const text = await readSmallFile(this.#disk, this.#memberDir, FILE_NAME).catch(ignoreDiskError);
+    const [, ids, index, wallTime] = TEXT.exec(text ?? '') ?? [];
+    if (ids === this.#ids) this.found = { index: Number(index), wallTime: Number(wallTime) };
+  }
+
+  save({ index, wallTime }: LastPresence): void {
+    this.writing ??= this.#write(`${this.#ids} ${index} ${Math.floor(wallTime)}`)
+      .catch(ignoreDiskError)
+      .finally(() => {
+        this.writing = undefined;
+      });
+  }
+
+  async #write(line: string): Promise<void> {
+    const path = `${this.#memberDir}/${FILE_NAME}`;
+    const file = await this.#disk.open(path, 'buffered').catch(() => this.#disk.create(path, 'buffered'));
+    try {
+      await writeAll(file, encodeUtf8(`${line.padEnd(LINE_LENGTH)}\n`), 0);
+    } finally {
+      await file.close();
+    }
+  }
+}
