@@ -2,6 +2,7 @@
 import { checkAudit } from './checks/audit.js';
 import { checkAutopilot } from './checks/autopilot.js';
 import { checkBackup, notePlainBackup } from './checks/backup.js';
+import { checkCertificateDemands } from './checks/certificate-demands.js';
 import { checkCertificates } from './checks/certificates.js';
 import { checkClocks } from './checks/clocks.js';
 import { checkClusters } from './checks/clusters.js';
@@ -42,6 +43,7 @@ const CHECKS: readonly Check[] = [
   checkHashes,
   checkBackup,
   checkCertificates,
+  checkCertificateDemands,
   checkExposure,
   checkPeerTrust,
   checkAudit,

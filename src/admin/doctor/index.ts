@@ -7,6 +7,7 @@
  */
 export { type RecentAction, recentActions } from './actions.js';
 export { restoreFaultOf } from './checks/backup.js';
+export { checkCertificateDemands } from './checks/certificate-demands.js';
 export { isDiskStalled, recentSyncSeconds, repairShortage } from './checks/disks.js';
 export { checkHashes } from './checks/hashes.js';
 export { checkLinks } from './checks/links.js';

@@ -178,3 +178,26 @@ test('what a configuration file itself overrules is named with its line', () => 
   ]);
   assert.deepEqual(ignored([configFile('---\n<<: { name: a }\nname: b\n---\n')]), []);
 });
+
+test('a demand for certificates is refused unless a URL of its side has TLS', () => {
+  const client = ['--client-cert-auth', '--cert-file=c', '--key-file=k'];
+  const peer = ['--peer-client-cert-auth', '--peer-cert-file=c', '--peer-key-file=k'];
+  const clientUrls = (urls: string) => [
+    `--listen-client-urls=${urls}`,
+    '--advertise-client-urls=https://a:1',
+  ];
+  const mixed = 'http://127.0.0.1:1,https://127.0.0.1:2';
+  const noClientTls = /--client-cert-auth is set, but no client URL has TLS.*listen-client-urls.*or remove/;
+  assert.throws(() => read(client), noClientTls);
+  assert.throws(() => read([], { ETCD_CLIENT_CERT_AUTH: 'true' }), noClientTls);
+  assert.throws(() => read([configFile('client-transport-security: {client-cert-auth: true}')]), noClientTls);
+  assert.throws(() => read([...client, ...clientUrls('unix://socket')]), noClientTls);
+  assert.throws(() => read([...client, '--listen-console-urls=https://127.0.0.1:3']), noClientTls);
+  assert.throws(() => read([...client, ...peer, `--listen-peer-urls=${mixed}`]), noClientTls);
+  assert.throws(() => read([...client, ...peer, ...clientUrls(mixed)]), /--peer-client-cert-auth is set/);
+  read([...client, ...peer, ...clientUrls(mixed), `--listen-peer-urls=${mixed}`]);
+  read([...client, ...clientUrls('unixs://socket')]);
+  read([...client, '--listen-metrics-urls=https://127.0.0.1:3']);
+  read([...client, '--listen-client-http-urls=https://127.0.0.1:3']);
+  read([...peer, '--standby', '--restore-from=/archive']);
+});

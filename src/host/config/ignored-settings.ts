@@ -5,6 +5,7 @@ import { asksForCertificate, type TlsSettings } from '../node/tls/settings.js';
 import { unusedTokenOptions } from './auth-token.js';
 import type { BackupConfig } from './backup.js';
 import type { ConsoleConfig } from './console.js';
+import { corsNotes } from './cors.js';
 import type { Discovery } from './discovery.js';
 import type { Endpoints } from './endpoints.js';
 import { SERVER_FLAGS } from './flags/server-flags.js';
@@ -129,5 +130,6 @@ export function ignoredSettingNotes(
     ...backupNotes(config, flags),
     ...tlsNotes(config, flags),
     ...loginNotes(config, flags),
+    ...corsNotes(flags.value('cors') as readonly string[]),
   ];
 }

@@ -26,6 +26,7 @@ import { ConfigError, SettingError } from './config-error.js';
 import type { ConfigFile, parseConfigFile } from './config-file.js';
 import { notesOf } from './config-notes.js';
 import { type ConsoleConfig, readConsole } from './console.js';
+import { allowedOrigins } from './cors.js';
 import { type DiagnosticsConfig, readDiagnostics } from './diagnostics.js';
 import { type Discovery, readDiscovery } from './discovery.js';
 import { checkClientsFindIt, type Endpoints, readEndpoints } from './endpoints.js';
@@ -48,7 +49,7 @@ import {
 } from './resolved-flags.js';
 import { type RootConfig, readRootConfig } from './root-password.js';
 import { type ShownSettings, shownSettings } from './shown-settings.js';
-import { checkSecureUrls, readTls, type TlsConfig } from './tls.js';
+import { checkCertificateDemands, checkSecureUrls, readTls, type TlsConfig } from './tls.js';
 import { UrlError } from './urls.js';
 import { AS_FLAG, AS_KEY, wantedForm } from './wanted-form.js';
 
@@ -286,7 +287,7 @@ function toConfig(flags: ResolvedFlags, file: ClusterFile | undefined): CommonCo
     enableLab: flags.value('enable-lab') as boolean,
     rateLimits: readRateLimits(flags),
     console: readConsole(flags, tls.clientTls),
-    cors: list('cors'),
+    cors: allowedOrigins(list('cors')),
     hostWhitelist: list('host-whitelist'),
     ...diagnostics,
     ...logging,
@@ -370,6 +371,7 @@ export function readServerConfig(
       ...readBackup(flags, environment, clusterFile),
       clusterFile,
     };
+    checkCertificateDemands(common, common.restore?.isStandby === true);
     const { notes: passwordNotes, ...root } = readRootConfig(flags, environment, parsed.given, clusterFile);
     const config = withListFile({ ...common, ...root }, flags, path, parseFile);
     const ignored = [...passwordNotes, ...ignoredSettingNotes(config, flags, environment)];

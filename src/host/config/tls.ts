@@ -4,7 +4,7 @@ import { hasCertificate, type TlsSettings, type TlsVersion, type TlsVersions } f
 import { ConfigError, SettingError } from './config-error.js';
 import type { Endpoints } from './endpoints.js';
 import type { ResolvedFlags } from './resolved-flags.js';
-import { isSecure } from './urls.js';
+import { isSecure, type MemberUrl } from './urls.js';
 
 /** Certificates that a member makes for itself. */
 export interface AutoTls {
@@ -150,4 +150,25 @@ export function checkSecureUrls(endpoints: Endpoints, tls: TlsConfig): void {
     const message = `cannot listen on TLS for ${address}: KeyFile and CertFile are not presented`;
     throw lacksCertificate(message, 'listen-peer-urls', 'peer-');
   }
+}
+
+/**
+ * Refuses to start a member that is told to require certificates on a side where it would ask nobody for one. A standby has no
+ * peer port. Throws {@link ConfigError}.
+ */
+export function checkCertificateDemands(config: Endpoints & TlsConfig, isStandby: boolean): void {
+  const check = (side: 'client' | 'peer', settings: TlsSettings, urls: readonly MemberUrl[]): void => {
+    if (!settings.clientCertAuth || urls.some(isSecure)) return;
+    const prefix = side === 'peer' ? 'peer-' : '';
+    const flag = `${prefix}client-cert-auth`;
+    throw new SettingError(
+      `--${flag} is set, but no ${side} URL has TLS, so anyone could connect without a certificate`,
+      flag,
+      () =>
+        `use an https URL in listen-${side}-urls, with ${prefix}cert-file and ${prefix}key-file, or remove the setting to go on without certificates`,
+    );
+  };
+  const { listenClientUrls, listenClientHttpUrls, listenMetricsUrls } = config;
+  check('client', config.clientTls, [...listenClientUrls, ...listenClientHttpUrls, ...listenMetricsUrls]);
+  if (!isStandby) check('peer', config.peerTls, config.listenPeerUrls);
 }

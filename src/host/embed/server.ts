@@ -137,6 +137,7 @@ function serveClients(
   // This comes first, because the open calls show who the clients are.
   turningAway.onBegin.unshift(() => clients.goAwayIf(shouldLeave));
   const http = clientHttp(config, {
+    log,
     gateway: {
       ...shared,
       counters: monitoring.calls,

@@ -24,6 +24,7 @@ export { healthEndpoints } from './http/health.js';
 export { HealthCounters } from './http/health-counters.js';
 export { labEndpoint } from './http/lab.js';
 export { metricsEndpoint } from './http/metrics.js';
+export { logRefusedOrigins } from './http/refused-origins.js';
 export { HttpRouter } from './http/router.js';
 export { versionEndpoint } from './http/version.js';
 export { ClusterView } from './inspection/cluster-view.js';

@@ -42,6 +42,30 @@ test('a missing member, a missing leader and a refused flag block', () => {
   assert.deepEqual(blockersOf(withThird(memberWith(3, { flags }))), ['flag-refused']);
 });
 
+test('a demand for certificates without TLS blocks, and is a warning if the listen URLs are unknown', () => {
+  const verdictOf = (flags: Record<string, string>, changes: Partial<MemberFacts> = {}): string => {
+    const third = memberWith(3, { flags: new Map(Object.entries(flags)), ...changes });
+    const { blockers, warnings } = assess(withThird(third), undefined);
+    const isIn = (remarks: typeof blockers) => remarks.some(({ code }) => code === 'cert-auth-without-tls');
+    return isIn(blockers) ? 'blocks' : isIn(warnings) ? 'warns' : 'passes';
+  };
+  for (const [flag, urls] of [
+    ['client-cert-auth', 'listen-client-urls'],
+    ['peer-client-cert-auth', 'listen-peer-urls'],
+  ] as const) {
+    assert.equal(verdictOf({ [flag]: 'true', [urls]: 'http://a:1' }), 'blocks');
+    assert.equal(verdictOf({ [flag]: 'false', [urls]: 'http://a:1' }), 'passes');
+    assert.equal(verdictOf({ [flag]: '1', [urls]: 'http://a:1,https://a:2' }), 'passes');
+    assert.equal(verdictOf({ [flag]: '1', [urls]: 'http://a:1', 'config-file': 'f' }), 'passes');
+    assert.equal(verdictOf({ [flag]: '1' }), 'warns');
+  }
+  const plain = { 'client-cert-auth': 'true', 'listen-client-urls': 'http://a:1' };
+  assert.equal(verdictOf({ ...plain, 'listen-metrics-urls': 'https://a:2' }), 'passes');
+  const metrics = metricsWith({ 'quoin_setting_info{flag="client-cert-auth",value="true"}': 1 });
+  assert.equal(verdictOf({}, { metrics }), 'warns');
+  assert.equal(verdictOf({}, { metrics, clientUrls: ['https://a:1'] }), 'passes');
+});
+
 test('flags and gates without an effect are listed, and unknown ones block', () => {
   const flags = new Map([
     ['raft-read-timeout', '9s'],

@@ -275,7 +275,7 @@ describe('the gateway follows its flags', () => {
   });
 
   test('by default the Lab is there, or says how to build it', async () => {
-    const member = await MemberProcess.launch('quoin', { flags: ['--cors=http://ok.example'] });
+    const member = await MemberProcess.launch('quoin', { flags: ['--cors=http://ok.example:80,no.example'] });
     try {
       const { status, body, headers } = await httpGet(`${member.clientUrl}/lab/`);
       if (status === 200) assert.match(String(headers['content-security-policy']), /^default-src 'self'/);
@@ -298,6 +298,10 @@ describe('the gateway follows its flags', () => {
         });
       };
       assert.equal(await opens('http://ok.example'), true);
+      assert.equal(await opens('http://socket.example'), false);
+      await eventually(() => member.log.includes('"origin":"http://socket.example"'));
+      assert.match(member.log, /"origin":"http:\/\/other.example"/);
+      assert.match(member.log, /no.example.* of --cors can never match/);
       assert.equal(await opens(undefined), true, 'no browser');
       assert.equal(await opens(`http://${member.endpoint}`), true, 'a page of the server');
       assert.equal(await opens('http://other.example'), false);

@@ -284,6 +284,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   'schemes-differ': ['部分成员使用 TLS，部分没有', '请让所有成员使用相同的协议。'],
   'certificate-expired': ['证书已过期', '请把新的证书和密钥写入原来的文件，无需重启。'],
   'certificate-ends-soon': ['证书即将过期', '请把新的证书和密钥写入原来的文件，无需重启。'],
+  'cert-auth-without-tls': [
+    '设置了要求证书，但相应的地址都没有使用 TLS',
+    '任何能访问该端口的人都无需证书。如果监听地址都没有使用 TLS，本版本的 Quoin 不会启动。请在 --listen-client-urls 或 --listen-peer-urls 中使用 https 地址，或去掉 --client-cert-auth 或 --peer-client-cert-auth。',
+  ],
   'client-can-join': [
     '对等端口接受客户端 CA 签发的任意名称的证书',
     '客户端可以凭自己的证书加入集群，从而绕过角色读写所有键。请在 --peer-trusted-ca-file 中为成员使用单独的 CA，或在 --peer-cert-allowed-cn 或 --peer-cert-allowed-hostname 中列出成员的名称。',

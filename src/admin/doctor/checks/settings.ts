@@ -44,7 +44,7 @@ function quotas({ members }: Facts): Finding[] {
  * A member's effective setting. etcd and an older Quoin show only their command line, which tells nothing if they are
  * configured by a file or by environment variables.
  */
-function settingOf({ metrics, flags }: MemberFacts, name: string): string | undefined {
+export function settingOf({ metrics, flags }: MemberFacts, name: string): string | undefined {
   const reported = metrics?.samples('quoin_setting_info', { flag: name })[0]?.labels['value'];
   if (reported !== undefined || flags === undefined || flags.has('config-file')) return reported;
   return flags.get(name) ?? (flags.size > 1 ? SHARED[name] : undefined);

@@ -7,6 +7,7 @@ import {
   type Exposition,
   type HostFacts,
   HttpRouter,
+  logRefusedOrigins,
   metricsEndpoint,
   StandbyServices,
   TEXT_HEADERS,
@@ -90,7 +91,8 @@ export class StandbyServer {
     await clients.bind();
     await metrics.bind();
     const endpoints = this.#endpoints(new HostFactsReader(files, tls, log).readAndRefresh);
-    const [forClients, forProbes] = [new HttpRouter(config, endpoints), new HttpRouter(undefined, endpoints)];
+    const forClients = new HttpRouter(config, endpoints, logRefusedOrigins(systemClock, log));
+    const forProbes = new HttpRouter(undefined, endpoints);
     const handle = (request: HttpRequest, respond: Respond): void => forClients.handle(request, respond);
     metrics.serveHttp(createHttpServer((request, respond) => forProbes.handle(request, respond)));
     clients.serve({

@@ -1,6 +1,6 @@
 /** The client port's HTTP: which endpoints there are, and the server that takes the connections. */
 import type { Server } from 'node:http';
-import type { HttpRequest, Respond } from '../../../base/platform/index.js';
+import type { HttpRequest, LogSink, Respond } from '../../../base/platform/index.js';
 import { canonicalUrl } from '../../../base/stdx/index.js';
 import {
   bridgeWebSocket,
@@ -10,6 +10,7 @@ import {
   HttpRouter,
   JSON_BYTES_PER_MESSAGE_BYTE,
   labEndpoint,
+  logRefusedOrigins,
   versionEndpoint,
 } from '../../../member/api/index.js';
 import type { HttpCallHandler } from '../../../rpc/transport/index.js';
@@ -20,6 +21,7 @@ import { createHttpServer } from '../../node/http/http-server.js';
 import { answerHttp2 } from './http2-exchange.js';
 
 export interface ClientHttpParts {
+  readonly log: LogSink;
   readonly clusterVersion: () => string;
   readonly gateway: GatewayOptions;
   /** Health, metrics and the like. */
@@ -40,7 +42,7 @@ export function clientHttp(config: ServerConfig, parts: ClientHttpParts): Client
   const endpoints = [versionEndpoint(API_VERSION, parts.clusterVersion), ...parts.monitoring];
   if (config.enableGrpcGateway) endpoints.push(...gatewayEndpoints(parts.gateway));
   if (config.enableLab) endpoints.push(labEndpoint(() => readPage('lab')));
-  const router = new HttpRouter(config, endpoints);
+  const router = new HttpRouter(config, endpoints, logRefusedOrigins(parts.gateway.clock, parts.log));
   const messageBytesMax = parts.gateway.maxRecvMessageBytes * JSON_BYTES_PER_MESSAGE_BYTE;
   const openSocket = (request: HttpRequest): ReturnType<typeof bridgeWebSocket> =>
     bridgeWebSocket(router, request);

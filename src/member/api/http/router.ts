@@ -25,12 +25,18 @@ function cleanPath(path: string): string {
 
 export class HttpRouter {
   readonly #options: HttpOptions | undefined;
+  readonly #onForeignPage: ((origin: string) => void) | undefined;
   readonly #exact = new Map<string, Endpoint[1]>();
   /** The endpoints whose paths end with a slash, longest first. */
   readonly #below: readonly Endpoint[];
 
   /** Without options the port is not for browsers: it allows no foreign origin, and any host. */
-  constructor(options: HttpOptions | undefined, endpoints: readonly Endpoint[]) {
+  constructor(
+    options: HttpOptions | undefined,
+    endpoints: readonly Endpoint[],
+    onForeignPage?: (origin: string) => void,
+  ) {
+    this.#onForeignPage = onForeignPage;
     this.#options = options;
     for (const [path, response] of endpoints) if (!path.endsWith('/')) this.#exact.set(path, response);
     this.#below = endpoints.filter(([path]) => path.endsWith('/')).sort(([a], [b]) => b.length - a.length);
@@ -38,6 +44,7 @@ export class HttpRouter {
 
   handle(request: HttpRequest, respond: Respond): void {
     const refusal = this.refusalOf(request);
+    if (refusal === FOREIGN_PAGE) this.#onForeignPage?.(request.header('origin')!);
     if (refusal !== undefined) respond(refusal);
     else if (this.#options === undefined) this.#respond(request, respond);
     else this.#serveBrowsers(this.#options, request, respond);

@@ -1,6 +1,7 @@
 /** Decides from the facts about a running cluster whether Quoin can replace a member or join it. */
 
 import {
+  checkCertificateDemands,
   checkHashes,
   checkLinks,
   type Facts,
@@ -42,6 +43,7 @@ export function assess(facts: Facts, v2KeyCount: number | undefined): PreflightR
     ...differences(facts),
     ...brokenLinks(facts),
     ...refusedSettings(facts),
+    ...certificateDemands(facts, 'error'),
   ];
   const space = assessSpace(facts);
   return {
@@ -51,6 +53,7 @@ export function assess(facts: Facts, v2KeyCount: number | undefined): PreflightR
       ...redundancy(facts),
       ...v2Keys(v2KeyCount),
       ...space.warnings,
+      ...certificateDemands(facts, 'warning'),
       ...ignoredSettings(facts),
       ...gaps(facts),
     ],
@@ -151,6 +154,16 @@ function brokenLinks(facts: Facts): Remark[] {
     code,
     message: `${subjects.join(', ')}: ${problem}. ${remedy}`,
   }));
+}
+
+/** It is only a warning if the member does not show the URLs on which it listens. */
+function certificateDemands(facts: Facts, severity: 'error' | 'warning'): Remark[] {
+  return checkCertificateDemands(facts)
+    .filter((finding) => finding.severity === severity)
+    .map(({ code, subjects, problem, reason, remedy }) => ({
+      code,
+      message: `${subjects.join(', ')}: ${problem}. ${reason} ${remedy}`,
+    }));
 }
 
 function redundancy(facts: Facts): Remark[] {

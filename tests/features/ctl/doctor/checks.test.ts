@@ -329,6 +329,11 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
     withCounters({ quoin_certificate_authority_shared: 1 }),
     'client-can-join',
   ],
+  [
+    'a demand for certificates without TLS',
+    withC({ flags: new Map([['peer-client-cert-auth', 'true']]) }),
+    'cert-auth-without-tls',
+  ],
   ['a disk that hangs', withCounters({ quoin_disk_wal_fsync_pending_seconds: 9 }), 'disk-stalled'],
   ['a database that hangs', withCounters({ quoin_disk_backend_commit_pending_seconds: 9 }), 'disk-stalled'],
   ['a log that is far behind', withCounters({ quoin_disk_wal_lag_seconds: 9 }), 'disk-stalled'],
