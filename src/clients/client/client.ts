@@ -12,6 +12,7 @@ import type { ClientPorts } from './engine/ports.js';
 import { type ClientEvents, type ClientStatus, StatusTracker } from './engine/status.js';
 import { contextOf } from './keys/context.js';
 import { partOptions } from './keys/options.js';
+import type { Lease, LeaseObserver } from './lease/lease.js';
 import { Namespace } from './namespace.js';
 import { Rpcs } from './rpc/rpc.js';
 
@@ -113,6 +114,16 @@ export class Client extends Namespace {
   async syncEndpoints(options: CallOptions = {}): Promise<void> {
     CALL_OPTIONS.check('syncEndpoints', options, this.format.warn);
     await syncEndpoints(this.context.engine, this.#listMembers, options);
+  }
+
+  /** @internal From now on, leases are renewed and released through the other members while the endpoints fail. Never rejects. */
+  learnOtherMembers(): Promise<void> {
+    return this.context.fallback.learn(this.#options);
+  }
+
+  /** @internal Keeps a lease alive that has just been renewed for `ttl` seconds, on behalf of somebody else. */
+  keepLeaseFor(id: bigint, ttl: number, observer: LeaseObserver): Lease {
+    return this.context.leases.keepFor(id, ttl, observer);
   }
 
   /**

@@ -47,3 +47,10 @@ export const DISPOSAL_MS = 2000;
 
 /** A client that is closed spends this long on releasing what it holds. After that the leases have to expire. */
 export const SHUTDOWN_MS = 2000;
+
+/** A tool that holds a lease reads the member list at this interval, because members are replaced; sooner after a failure. */
+export const FALLBACK_LIST_MS = 10_000;
+export const FALLBACK_LIST_RETRY_MS = 1000;
+
+/** A release without a response also goes to the other members after this time, which leaves them most of `SHUTDOWN_MS`. */
+export const FALLBACK_RELEASE_MS = 750;

@@ -106,6 +106,7 @@ export class Link {
     let outcome: ClientConnection | Error;
     try {
       outcome = await unlessAborted(this.#connect(signal), signal);
+      if (this.#ports.admit !== undefined) await this.#admit(outcome, signal);
     } catch (error) {
       outcome = error as Error;
     }
@@ -132,6 +133,15 @@ export class Link {
       throw reason === undefined ? error : new MisconfiguredError(reason);
     } finally {
       unsubscribe();
+    }
+  }
+
+  async #admit(connection: ClientConnection, signal: AbortSignal): Promise<void> {
+    try {
+      await unlessAborted(this.#ports.admit!(connection), signal);
+    } catch (error) {
+      connection.close();
+      throw error;
     }
   }
 

@@ -8,12 +8,16 @@ import { sleep } from './timers.js';
 
 export type ListMembers = (options: CallOptions) => Promise<readonly Member[]>;
 
-/** As Go's client does: the client URLs of the members that have started and are not learners. */
-export async function syncEndpoints(engine: Engine, list: ListMembers, options: CallOptions): Promise<void> {
-  const members = (await list(options)).filter(({ name, isLearner }) => name !== '' && !isLearner);
-  const endpoints = members
+/** As Go's client does: the client URLs of the members that have started and are not learners. A client never leaves TLS. */
+export function endpointsToFollow(engine: Engine, members: readonly Member[]): Endpoint[] {
+  return members
+    .filter(({ name, isLearner }) => name !== '' && !isLearner)
     .flatMap(({ clientUrls }) => clientUrls.flatMap(parsed))
     .filter((endpoint) => mayFollow(endpoint, engine.named, engine.ports.hasTlsSettings === true));
+}
+
+export async function syncEndpoints(engine: Engine, list: ListMembers, options: CallOptions): Promise<void> {
+  const endpoints = endpointsToFollow(engine, await list(options));
   if (endpoints.length > 0 && !engine.isClosed) engine.links.setEndpoints(endpoints, CALL_TIMEOUT_MS);
 }
 

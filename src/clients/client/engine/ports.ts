@@ -1,6 +1,6 @@
 /** The client's ports: its platform. */
 import type { ByteStream, Clock, Random } from '../../../base/platform/index.js';
-import type { Metadata } from '../../../rpc/transport/index.js';
+import type { ClientConnection, Metadata } from '../../../rpc/transport/index.js';
 import type { Endpoint } from './endpoint.js';
 
 /** What can end a wait for a connection: the call's own `timeoutMs`, the client's, or `offlineMs`. */
@@ -18,6 +18,8 @@ export interface ClientPorts {
    * describes the problem; with a {@link MisconfiguredError} if waiting will not solve it.
    */
   connect(endpoint: Endpoint, signal: AbortSignal): Promise<ByteStream>;
+  /** Checks each new connection before any call uses it. A rejection counts as a failure to connect. */
+  readonly admit?: ((connection: ClientConnection) => Promise<void>) | undefined;
   /** True if the user has configured TLS, whatever the schemes of the endpoints are. */
   readonly hasTlsSettings?: boolean | undefined;
   /** Called when a server accepted the connection but did not speak HTTP/2. Resolves with the reason, if it finds one. */

@@ -1,6 +1,7 @@
 /** The parts that everything above the engine shares. */
 import type { Engine } from '../engine/engine.js';
 import { Cleanup } from '../lease/cleanup.js';
+import { Fallback } from '../lease/fallback.js';
 import { Leases } from '../lease/leases.js';
 import { Rpcs } from '../rpc/rpc.js';
 import { WatchHub } from '../watch/watch-hub.js';
@@ -13,20 +14,23 @@ export interface ClientContext {
   readonly watches: WatchHub;
   readonly leases: Leases;
   readonly cleanup: Cleanup;
+  readonly fallback: Fallback;
   readonly requests: RequestWriter;
   readonly abilities: ServerAbilities;
 }
 
 export function contextOf(engine: Engine): ClientContext {
   const rpc = new Rpcs(engine);
-  const cleanup = new Cleanup(engine, rpc);
+  const fallback = new Fallback(engine, rpc);
+  const cleanup = new Cleanup(engine, rpc, fallback);
   const watches = new WatchHub(engine);
-  const leases = new Leases(engine, rpc, cleanup);
+  const leases = new Leases(engine, rpc, cleanup, fallback);
   watches.onHistoryChange(() => leases.renewAll());
   return {
     engine,
     rpc,
     cleanup,
+    fallback,
     watches,
     leases,
     requests: new RequestWriter(),

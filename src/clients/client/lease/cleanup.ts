@@ -16,6 +16,7 @@ import {
   SHUTDOWN_MS,
 } from '../limits.js';
 import { Rpcs } from '../rpc/rpc.js';
+import type { Fallback } from './fallback.js';
 
 /** One attempt to release something. It must do no harm if it is repeated, or if it arrives late. */
 export type Release = (rpc: Rpcs, options: CallOptions) => Promise<void>;
@@ -35,13 +36,15 @@ const ignore = (): void => {};
 export class Cleanup {
   readonly #engine: Engine;
   readonly #rpc: Rpcs;
+  readonly #fallback: Fallback;
   readonly #held = new Set<Release>();
   readonly #running = new Map<Release, Promise<void>>();
   #lastError: EtcdError | undefined;
   /** The start of the first brief wait since a release last finished. */
   #waitingSince: number | undefined;
 
-  constructor(engine: Engine, rpc: Rpcs) {
+  constructor(engine: Engine, rpc: Rpcs, fallback: Fallback) {
+    this.#fallback = fallback;
     this.#engine = engine;
     this.#rpc = rpc;
   }
@@ -61,7 +64,7 @@ export class Cleanup {
     if (running !== undefined) return running;
     const attempt = (failures: number): Promise<void> => {
       const timeoutMs = Math.min(CALL_TIMEOUT_MS, CLEANUP_ATTEMPT_MS * 2 ** failures);
-      return release(this.#rpc, { metadata, endpoint, timeoutMs });
+      return this.#fallback.release(this.#rpc, (rpc) => release(rpc, { metadata, endpoint, timeoutMs }));
     };
     const mayRetry = (error: unknown): boolean => {
       if (isTransient(error)) this.#lastError = error;
@@ -114,11 +117,15 @@ export class Cleanup {
   async shutDown(openEngine: () => Engine): Promise<void> {
     const releases = [...this.#held, ...this.#running.keys()];
     this.#engine.close();
-    if (releases.length === 0) return;
-    const engine = openEngine();
+    if (releases.length > 0) await this.#releaseAll(releases, openEngine());
+    this.#fallback.close();
+  }
+
+  async #releaseAll(releases: readonly Release[], engine: Engine): Promise<void> {
     const rpc = new Rpcs(engine);
     const timer = engine.ports.clock.setTimer(SHUTDOWN_MS, () => engine.close());
-    const all = releases.map((release) => retry(engine.ports, engine.closing, () => release(rpc, {})));
+    const attempt = (release: Release) => this.#fallback.release(rpc, (each) => release(each, {}));
+    const all = releases.map((release) => retry(engine.ports, engine.closing, () => attempt(release)));
     const work = unlessAborted(Promise.allSettled(all), engine.closing);
     await engine.busy('the client to close', work).catch(ignore);
     timer.cancel();

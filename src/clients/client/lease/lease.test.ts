@@ -13,7 +13,12 @@ function leaseWithClocks() {
     defer() {},
   };
   const engine = { ports: { clock }, closing: new AbortController().signal };
-  const parts = { engine, renewals: { forget() {} }, alive: new Map() } as unknown as LeaseParts;
+  const parts = {
+    engine,
+    fallback: {},
+    renewals: { forget() {} },
+    alive: new Map(),
+  } as unknown as LeaseParts;
   return { time, lease: new Lease(parts, 1n, 10, leaseTime(clock)) };
 }
 

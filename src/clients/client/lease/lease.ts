@@ -1,20 +1,30 @@
 /** A lease that is kept alive, and that knows when it can no longer be sure of itself. */
 
 import type { Timer } from '../../../base/platform/index.js';
+import type { LeaseKeepAliveResponse } from '../../../rpc/wire/index.js';
 import { onAbort } from '../abort.js';
 import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.js';
 import type { Engine } from '../engine/engine.js';
 import { LeaseLostError } from '../errors.js';
+import type { Rpcs } from '../rpc/rpc.js';
 import { type Cleanup, type Release, revocationOf } from './cleanup.js';
+import type { Fallback } from './fallback.js';
 import { leaseTime } from './lease-time.js';
-import type { Renewals } from './renewals.js';
+import type { OnBreak, Renewals, Renewed } from './renewals.js';
 
 export interface LeaseParts {
   readonly engine: Engine;
   readonly renewals: Renewals;
   readonly cleanup: Cleanup;
+  readonly fallback: Fallback;
   /** The leases that the client renews, by id. */
   readonly alive: Map<bigint, Lease>;
+}
+
+/** Follows a lease that is renewed for somebody else. No work depends on it here, so it is tried until its whole TTL has passed. */
+export interface LeaseObserver {
+  onResponse(response: LeaseKeepAliveResponse): void;
+  readonly onBreak: OnBreak;
 }
 
 /** A renewal is asked for when this part of the time has passed. */
@@ -32,6 +42,9 @@ export class Lease {
   readonly id: bigint;
   /** The time to live in seconds, as the server granted it. */
   readonly ttl: number;
+  /** @internal If set, the other members renew the lease only while this resolves with true. */
+  isWorthRenewing: ((rpc: Rpcs) => Promise<boolean>) | undefined;
+  readonly #observer: LeaseObserver | undefined;
   readonly #context: LeaseParts;
   readonly #renewals: Renewals;
   readonly #ending = new AbortController();
@@ -42,7 +55,8 @@ export class Lease {
   #unsubscribe: (() => void) | undefined;
 
   /** @internal `askedAt` is the `leaseTime` of the request that granted or renewed it. */
-  constructor(context: LeaseParts, id: bigint, ttl: number, askedAt: number) {
+  constructor(context: LeaseParts, id: bigint, ttl: number, askedAt: number, observer?: LeaseObserver) {
+    this.#observer = observer;
     this.id = id;
     this.ttl = ttl;
     this.#context = context;
@@ -72,7 +86,8 @@ export class Lease {
   }
 
   #leftMs(): number {
-    return this.#expiresAt - this.ttl * 1000 * MARGIN - leaseTime(this.#context.engine.ports.clock);
+    const marginMs = this.#observer === undefined ? this.ttl * 1000 * MARGIN : 0;
+    return this.#expiresAt - marginMs - leaseTime(this.#context.engine.ports.clock);
   }
 
   #waitToRenew(): void {
@@ -86,7 +101,7 @@ export class Lease {
   renewNow(): void {
     if (this.#isRenewing) return;
     this.#isRenewing = true;
-    this.#renewals.renew(this.id, (ttl, askedAt) => this.#onRenewed(ttl, askedAt));
+    this.#renewals.renew(this.id, this.#onRenewed, this.#observer?.onBreak);
     this.#waitForRenewal();
   }
 
@@ -97,7 +112,17 @@ export class Lease {
       if (!this.isAlive) return;
       this.#renewals.goElsewhere();
       this.#waitForRenewal();
+      void this.#askOtherMembers();
     });
+  }
+
+  /** The client's own endpoints are still asked, and the first response counts. */
+  async #askOtherMembers(): Promise<void> {
+    const { members } = this.#context.fallback;
+    if (members === undefined) return;
+    members.renewals.goElsewhere();
+    const isWorthIt = (await this.isWorthRenewing?.(members.rpc).catch(() => false)) ?? true;
+    if (isWorthIt && this.#isRenewing && this.isAlive) members.renewals.renew(this.id, this.#onRenewed);
   }
 
   #after(ms: number, fn: () => void): void {
@@ -105,15 +130,17 @@ export class Lease {
     this.#timer = this.#context.engine.ports.clock.setTimer(Math.max(0, ms), fn);
   }
 
-  #onRenewed(ttl: number, askedAt: number): void {
+  readonly #onRenewed: Renewed = (ttl, askedAt, response) => {
     if (!this.isAlive) return;
+    this.#context.fallback.members?.renewals.forget(this.id);
+    this.#observer?.onResponse(response);
     if (ttl <= 0) {
       this.#lose('has expired or was revoked');
       return;
     }
     this.#expiresAt = Math.max(this.#expiresAt, askedAt + ttl * 1000);
     this.#waitToRenew();
-  }
+  };
 
   #lose(what: string): void {
     this.#end(new LeaseLostError(this.id, `lease ${this.id.toString(16)} ${what}`));
@@ -124,6 +151,7 @@ export class Lease {
     this.#timer?.cancel();
     this.#unsubscribe?.();
     this.#renewals.forget(this.id);
+    this.#context.fallback.members?.renewals.forget(this.id);
     this.#context.alive.delete(this.id);
     this.#ending.abort(reason);
   }

@@ -7,7 +7,8 @@ import type { Engine } from '../engine/engine.js';
 import { EtcdError, hasReason, isTransient } from '../errors.js';
 import type { Rpcs } from '../rpc/rpc.js';
 import { type Cleanup, revocationOf } from './cleanup.js';
-import { Lease, type LeaseParts } from './lease.js';
+import type { Fallback } from './fallback.js';
+import { Lease, type LeaseObserver, type LeaseParts } from './lease.js';
 import { leaseTime } from './lease-time.js';
 import { Renewals } from './renewals.js';
 
@@ -30,8 +31,8 @@ export class Leases {
   readonly #parts: LeaseParts;
   readonly #rpc: Rpcs;
 
-  constructor(engine: Engine, rpc: Rpcs, cleanup: Cleanup) {
-    this.#parts = { engine, cleanup, renewals: new Renewals(engine), alive: new Map() };
+  constructor(engine: Engine, rpc: Rpcs, cleanup: Cleanup, fallback: Fallback) {
+    this.#parts = { engine, cleanup, fallback, renewals: new Renewals(engine), alive: new Map() };
     this.#rpc = rpc;
   }
 
@@ -76,13 +77,18 @@ export class Leases {
     return this.#parts.alive.get(id) ?? this.#keepAlive({ id, ttl, askedAt });
   }
 
+  /** Keeps a lease alive that has just been renewed, on behalf of somebody else. */
+  keepFor(id: bigint, ttl: number, observer: LeaseObserver): Lease {
+    return this.#keepAlive({ id, ttl, askedAt: leaseTime(this.#parts.engine.ports.clock) }, observer);
+  }
+
   /** Renews every lease now, so that those which the cluster no longer has count as lost. */
   renewAll(): void {
     for (const lease of this.#parts.alive.values()) lease.renewNow();
   }
 
-  #keepAlive({ id, ttl, askedAt }: Grant): Lease {
-    const lease = new Lease(this.#parts, id, ttl, askedAt);
+  #keepAlive({ id, ttl, askedAt }: Grant, observer?: LeaseObserver): Lease {
+    const lease = new Lease(this.#parts, id, ttl, askedAt, observer);
     if (!lease.signal.aborted) this.#parts.alive.set(id, lease);
     return lease;
   }

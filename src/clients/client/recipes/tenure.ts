@@ -86,7 +86,11 @@ export async function acquire(
       const lease = options.lease ?? (await deadline.whenConnected(grant));
       tenure = new Tenure(context, lease, options.lease !== undefined);
       deadline.endWith(lease.signal);
-      const isAcquired = await steps(tenure, deadline);
+      // A candidate that is cut off from its endpoints cannot take its turn, and must not block those behind it.
+      lease.isWorthRenewing = async () => false;
+      const isAcquired = await steps(tenure, deadline).finally(() => {
+        lease.isWorthRenewing = undefined;
+      });
       if (!lease.isAlive) throw lease.signal.reason;
       deadline.signal.throwIfAborted();
       return isAcquired;

@@ -61,10 +61,22 @@ export async function standInLine(
     if (limit !== undefined) checkLimit(ahead, limit);
     if (ahead.length < (limit ?? 1)) return true;
     if (!isPatient) return false;
+    tenure.lease.isWorthRenewing = async (rpc) =>
+      (await rpc.kv.range(aheadOf(claim, rivals, limit ?? 1))).kvs.length >= (limit ?? 1);
     // Watching only the predecessor wakes one candidate for each release.
     const watched = ahead.length === 1 ? rangeOfKey(ahead[0]!.key) : rivals;
     await nextEvent(tenure.context, 'delete', watched, tenure.revision + 1, deadline.signal);
   }
+}
+
+function aheadOf(claim: Claim, rivals: KeyRange, limit: number) {
+  return {
+    ...rivals,
+    maxCreateRevision: claim.createRevision - 1,
+    sortTarget: SortTarget.CREATE,
+    sortOrder: SortOrder.DESCEND,
+    limit,
+  };
 }
 
 /** The nearest keys ahead of the claim, read together with the claim itself. */
@@ -75,14 +87,7 @@ async function look(
   limit: number,
   deadline: Deadline,
 ): Promise<readonly KeyValue[]> {
-  const earlier = {
-    ...rivals,
-    maxCreateRevision: claim.createRevision - 1,
-    sortTarget: SortTarget.CREATE,
-    sortOrder: SortOrder.DESCEND,
-    limit,
-  };
-  const success = [{ requestRange: { key: claim.key } }, { requestRange: earlier }];
+  const success = [{ requestRange: { key: claim.key } }, { requestRange: aheadOf(claim, rivals, limit) }];
   const { header, responses } = await deadline.retry((options) =>
     tenure.context.rpc.kv.txn({ success }, options),
   );
