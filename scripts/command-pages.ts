@@ -53,7 +53,10 @@ export async function quoinctlPage(): Promise<string> {
       '[The quick start](../tutorials/quick-start.md) shows the common ones with their output.',
     'It connects to `127.0.0.1:2379` unless you pass `--endpoints`. Each of the [global options](#global-options) can also be an environment\n' +
       'variable, such as `ETCDCTL_ENDPOINTS` or `QUOINCTL_ENDPOINTS`, of which the second takes precedence. It is an error to give both the\n' +
-      'option and its environment variable.',
+      'option and its environment variable. An invalid value is an error too if the variable chooses the endpoints, the transport or the\n' +
+      'identity. Any other invalid variable is ignored with a warning.',
+    'The `endpoint` commands and `defrag` also take URLs, or `HOST:PORT`, as arguments. These add to `--endpoints`, and replace the endpoints\n' +
+      'of an environment variable, a cluster file or the default.',
     GENERATED,
     ...sectionsOf(ctlOverview('quoinctl', CTL_COMMANDS, []), await Promise.all(entries)),
     '## Global options',

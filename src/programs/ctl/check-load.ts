@@ -2,7 +2,7 @@
 import { rangeOfPrefix } from '../../clients/client/index.js';
 import type { RpcClient } from '../../host/node/client/rpc-client.js';
 import { CommandError } from '../tool/command-error.js';
-import type { Call } from './command.js';
+import { badArguments, type Call } from './command.js';
 import { InterruptedError } from './terminal.js';
 
 const UNSUPPORTED = 4;
@@ -29,6 +29,10 @@ export function loadName(call: Call): LoadName {
 }
 
 export async function checkPrefixEmpty(call: Call, client: RpcClient, prefix: string): Promise<void> {
+  if (prefix === '')
+    throw badArguments(
+      '--prefix is empty, so the check would end by deleting all keys. Name a prefix, or leave out the flag.',
+    );
   const { count } = await client.rpc.kv.range({ ...rangeOfPrefix(Buffer.from(prefix)), countOnly: true });
   if (count === 0) return;
   const message = `prefix ${JSON.stringify(prefix)} has keys. Delete with '${call.program} del --prefix ${prefix}' first`;

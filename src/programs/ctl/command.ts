@@ -128,6 +128,12 @@ export function badArguments(message: string): CommandError {
   return new CommandError(message, 128);
 }
 
+/** Refuses a likely mistake. Under the name `etcdctl` it only warns, because scripts rely on what etcdctl accepts. */
+export function refuseOrWarn({ program, terminal }: Call, refusal: string, warning = refusal): void {
+  if (program !== 'etcdctl') throw badArguments(refusal);
+  terminal.note(`Warning: ${warning}`);
+}
+
 /** Refuses more than `max` arguments. The error does not show them, because they may be the rest of a password. */
 export function refuseSurplus({ args }: Pick<Arguments, 'args'>, max: number, advice?: string): void {
   if (args.length <= max) return;

@@ -19,6 +19,11 @@ const PING_INTERVAL_MS_MIN = 10_000;
 /** The setting with the PEM of the cluster file's CA. No flag sets it. */
 export const DERIVED_CA = 'derived-ca';
 
+/** The setting with the endpoints among a command's words, which add to those that DNS lists. No flag sets it. */
+export const ENDPOINT_WORDS = 'endpoint-words';
+/** The setting by which those replace the ones that DNS lists. The domain still decides about TLS. */
+export const SKIPS_DISCOVERY = 'skips-discovery';
+
 /** True if the command logs in with the password that the cluster file gives. */
 export function usesDerivedPassword({ given }: Pick<ParsedCommand, 'given'>): boolean {
   return (
@@ -172,7 +177,7 @@ export async function endpointsOf(
   const listed = listedEndpoints(settings.get('endpoints') as readonly string[]);
   // Commands print their endpoints, so one with a password is refused before they begin.
   if (listed.some((endpoint) => endpoint.includes('@'))) parseEndpoints(listed);
-  if (domain === '') return listed;
+  if (domain === '' || settings.get(SKIPS_DISCOVERY) === true) return listed;
   const { findByServiceRecords } = await import('../../host/node/client/service-records.js');
   const name = settings.get('discovery-srv-name') as string;
   let found: string[];
@@ -192,7 +197,8 @@ export async function endpointsOf(
     }
     found = found.filter((endpoint) => endpoint.startsWith('https://'));
   }
-  return found.length === 0 ? listed : found;
+  const words = (settings.get(ENDPOINT_WORDS) ?? []) as readonly string[];
+  return found.length === 0 ? listed : [...found, ...words.filter((word) => !found.includes(word))];
 }
 
 function tlsOptions(settings: Settings, given: ReadonlySet<string>): ClientOptions['tls'] | undefined {

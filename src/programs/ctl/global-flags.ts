@@ -58,7 +58,7 @@ const OTHER_VARIABLES = ['WATCH_KEY', 'WATCH_RANGE_END', 'API', 'CLUSTER'];
 
 /**
  * The command line, completed from the environment. `warn` gets a line for each environment variable that is not
- * recognised.
+ * recognised, or is ignored. Throws CommandError.
  */
 export function withEnvironment(
   parsed: ParsedCommand,
@@ -107,6 +107,9 @@ const CONNECTION_FLAGS = [
   'user',
 ];
 
+/** These choose the endpoints, the transport or the identity, so a default must not replace an invalid value. */
+const DECISIVE_FLAGS = [...CONNECTION_FLAGS, 'cluster', 'insecure-discovery', 'password', 'auth-jwt-token'];
+
 /** The connection's flags from the command line, to be typed again; without a password. */
 export function connectionWords({ values, given }: ParsedCommand): string[] {
   return CONNECTION_FLAGS.filter((name) => given.has(name)).map((name) => {
@@ -141,6 +144,8 @@ function valueIn(
     return parseToolValue(global, text);
   } catch (error) {
     if (!(error instanceof ToolFlagError)) throw error;
+    if (DECISIVE_FLAGS.includes(global.name))
+      throw new CommandError(`${variable} is invalid, so correct it or unset it: ${error.message}`);
     warn(`${variable} is ignored: ${error.message}`);
     return undefined;
   }

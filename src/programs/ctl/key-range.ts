@@ -1,9 +1,10 @@
 /** Which keys `<key> [range_end]`, `--prefix` and `--from-key` mean. */
 
 import type { Arguments } from '../../base/flags/arguments.js';
+import type { ToolFlag } from '../../base/flags/pflag.js';
 import { prefixEnd } from '../../clients/client/index.js';
 import { rawBytes } from '../tool/raw-text.js';
-import { badArguments } from './command.js';
+import { badArguments, option } from './command.js';
 
 const ZERO = Uint8Array.of(0);
 const NONE = new Uint8Array();
@@ -29,6 +30,19 @@ export function keyRange(given: Arguments, [start = '', end]: readonly string[] 
   if (isPrefix) return { key, rangeEnd: prefixEnd(key) };
   return { key, rangeEnd: isOpen ? ZERO : NONE };
 }
+
+/** True if no key lies outside the range. No key is empty, so the first possible one is a zero byte. */
+export function isAllKeys({ key, rangeEnd }: KeyRange): boolean {
+  const isZero = (bytes: Uint8Array): boolean => bytes.length === 1 && bytes[0] === 0;
+  return (key.length === 0 || isZero(key)) && isZero(rangeEnd);
+}
+
+/** An empty key names all keys, and is also what an unset shell variable gives. */
+export function allKeysFlag(action: string): ToolFlag {
+  return option('all', 'bool', false, `Confirm that an empty prefix or key is meant to ${action} all keys`);
+}
+
+export const ALL_KEYS_ADVICE = 'Add --all to confirm that, or check for an unset variable.';
 
 export function checkOneRange(given: Arguments): void {
   if (given.is('prefix') && given.is('from-key')) {

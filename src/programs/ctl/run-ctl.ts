@@ -15,6 +15,7 @@ import { isEtcdError, messageOf } from './failures.js';
 import { findCommand, type Listed } from './find-command.js';
 import { connectionWords, GLOBAL_FLAGS, variableOf, withEnvironment } from './global-flags.js';
 import { commandHelp, overview } from './help.js';
+import { withEndpointWords, withOperandsOnly } from './surplus-words.js';
 import { InterruptedError, type Terminal } from './terminal.js';
 
 type Called = Omit<Program, 'words'>;
@@ -90,6 +91,8 @@ async function runParsed(
     const inherited = path[0] === 'endpoint' ? command.flags?.filter(({ name }) => name === 'cluster') : [];
     const warn = (line: string): void => terminal.note(`warning: ${line}`);
     settled = withEnvironment(parsed, terminal.environment, warn, inherited);
+    settled = withEndpointWords(path.join(' '), settled, parsed.given);
+    settled = withOperandsOnly({ program: program.name, terminal }, path.join(' '), settled);
     if (settled.given.has('cluster-file'))
       settled = await (await import('./with-cluster-file.js')).withClusterFile(settled);
     if (settled.values.get('debug') === true) noteSettings(program.name, settled, terminal);

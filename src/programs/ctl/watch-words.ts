@@ -1,8 +1,9 @@
 /** Which keys a watch is for, and what is run for each change: from the arguments, or from the environment. */
 import type { Arguments } from '../../base/flags/arguments.js';
-import { badArguments, refuseSurplus } from './command.js';
+import { badArguments, type Call, refuseSurplus } from './command.js';
 import { variable } from './global-flags.js';
 import { type KeyRange, keyRange } from './key-range.js';
+import { withoutSurplus } from './surplus-words.js';
 import type { Environment } from './terminal.js';
 
 export interface Watched extends KeyRange {
@@ -25,9 +26,11 @@ export function watchVariables(environment: Environment): WatchVariables {
   return { key, rangeEnd };
 }
 
-export function watchedBy(given: Arguments, variables: WatchVariables): Watched {
+export function watchedBy(call: Call, given: Arguments, variables: WatchVariables): Watched {
   const { args, separatorAt } = given;
-  const words = args.slice(0, separatorAt);
+  const typed = args.slice(0, separatorAt);
+  // etcdctl takes a second word for the end of a range only if no third follows.
+  const words = typed.length > 2 ? withoutSurplus(call, typed, 1) : typed;
   const program = separatorAt === undefined ? [] : args.slice(separatorAt);
   if (separatorAt !== undefined && program.length === 0) {
     throw badArguments('bad number of arguments (found separator --, but no commands)');

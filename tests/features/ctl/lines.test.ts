@@ -34,7 +34,7 @@ const OWN_FLAGS = [
   ...['initial-cluster', 'initial-cluster-token', 'initial-advertise-peer-urls', 'initial-memory-map-size'],
   ...['bump-revision', 'mark-compacted', 'skip-hash-check', 'wal-dir', 'name', 'keep', 'prune'],
   ...['stream', 'auth-jwt-token', 'max-request-bytes', 'max-recv-bytes', 'line'],
-  ...['cluster-file', 'read', 'readwrite'],
+  ...['cluster-file', 'read', 'readwrite', 'all', 'wait'],
 ];
 test('every command is tried, with each of its flags', async () => {
   const missing: string[] = [];

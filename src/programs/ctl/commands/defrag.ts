@@ -2,17 +2,18 @@ import { CommandError } from '../../tool/command-error.js';
 import { withElapsedTime } from '../../tool/step-progress.js';
 import { type Command, option, refuseSurplus } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
+import { ENDPOINTS_ADVICE } from '../surplus-words.js';
 import { givenFlags, runUtility } from '../utility.js';
 
 export const defrag: Command = {
-  operands: '',
+  operands: '[URL...]',
   example: 'defrag --cluster',
   flags: [
     option('cluster', 'bool', false, 'Defragment all members of the cluster, one at a time'),
     option('data-dir', 'string', '', 'Defragment this data directory of a stopped member'),
   ],
   async run(call) {
-    refuseSurplus(call, 0, 'Name the members with --endpoints or --cluster.');
+    refuseSurplus(call, 0, ENDPOINTS_ADVICE);
     if (call.text('data-dir') !== '') {
       call.terminal.note('Use `quoinutl defrag` instead.\n');
       return runUtility(call, ['defrag', ...givenFlags(call, ['data-dir'])]);

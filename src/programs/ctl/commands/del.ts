@@ -1,7 +1,7 @@
 import type { Arguments } from '../../../base/flags/arguments.js';
 import type { DeleteRangeRequest } from '../../../rpc/wire/index.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
-import { checkOneRange, keyRange } from '../key-range.js';
+import { badArguments, type Call, type Command, option, refuseOrWarn } from '../command.js';
+import { ALL_KEYS_ADVICE, allKeysFlag, checkOneRange, isAllKeys, keyRange } from '../key-range.js';
 import { deleteView } from '../print/kv-views.js';
 import { shownBytes } from '../print/shown-bytes.js';
 
@@ -10,6 +10,7 @@ export const DEL_FLAGS = [
   option('from-key', 'bool', false, 'Delete all keys greater than or equal to this key'),
   option('prev-kv', 'bool', false, 'Print the deleted keys and values'),
   option('range', 'bool', false, 'Confirm that the second argument is the end of a range; required with one'),
+  allKeysFlag('delete'),
 ];
 
 export const del: Command = {
@@ -23,22 +24,26 @@ export const del: Command = {
   },
 };
 
-export function deleteRequest(given: Arguments, { program, terminal }: Call): DeleteRangeRequest {
+export function deleteRequest(given: Arguments, call: Call): DeleteRangeRequest {
+  if (given.args.length === 0 && given.is('all'))
+    throw badArguments("--all only confirms an empty prefix. To delete all keys, use --prefix '' --all.");
   if (given.args.length === 0 || given.args.length > 2) {
     throw badArguments('del command needs one argument as key and an optional argument as range_end');
   }
   checkOneRange(given);
   const range = keyRange(given);
-  if (range.rangeEnd.length > 0 && given.args.length === 2 && !given.is('range')) {
-    const [from, to] = [range.key, range.rangeEnd].map((key) => shownBytes(key));
-    // Two words are etcdctl's documented syntax for a range.
-    if (program !== 'etcdctl') {
-      throw badArguments(
-        `this would delete the whole range from ${from} up to ${to}. Add --range to confirm that, or quote a key that contains a space.`,
-      );
-    }
-    terminal.note(
-      `Warning: this deletes the whole range from ${from} up to ${to}. Add --range to confirm that, or quote a key that contains a space. "quoinctl undo" brings deleted keys back.`,
+  const doubt = (keys: string, advice: string): void =>
+    refuseOrWarn(
+      call,
+      `this would delete ${keys}. ${advice}`,
+      `this deletes ${keys}. ${advice} "quoinctl undo" brings deleted keys back.`,
+    );
+  if (isAllKeys(range)) {
+    if (!given.is('all')) doubt('all keys', ALL_KEYS_ADVICE);
+  } else if (range.rangeEnd.length > 0 && given.args.length === 2 && !given.is('range')) {
+    doubt(
+      `the whole range from ${shownBytes(range.key)} up to ${shownBytes(range.rangeEnd)}`,
+      'Add --range to confirm that, or quote a key that contains a space.',
     );
   }
   return { ...range, prevKv: given.is('prev-kv') };

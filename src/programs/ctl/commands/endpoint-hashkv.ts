@@ -5,16 +5,17 @@ import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.js
 import { type Command, option, refuseSurplus } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { field, headerFields } from '../print/fields.js';
+import { ENDPOINTS_ADVICE } from '../surplus-words.js';
 
 export const endpointHashKv: Command = {
-  operands: '',
+  operands: '[URL...]',
   example: 'endpoint hashkv --cluster',
   flags: [
     option('cluster', 'bool', false, 'Use all endpoints from the member list'),
     option('rev', 'int', 0, 'Highest revision to hash; 0 means the latest'),
   ],
   async run(call) {
-    refuseSurplus(call, 0, 'Name the members with --endpoints or --cluster.');
+    refuseSurplus(call, 0, ENDPOINTS_ADVICE);
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();
     const responses: { readonly endpoint: string; readonly hash: HashKVResponse }[] = [];

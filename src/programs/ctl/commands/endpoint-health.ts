@@ -8,6 +8,7 @@ import { arrayJson, jsonText, objectJson } from '../../tool/json.js';
 import { type Call, type Command, option, refuseSurplus } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { field } from '../print/fields.js';
+import { ENDPOINTS_ADVICE } from '../surplus-words.js';
 
 interface Health {
   readonly endpoint: string;
@@ -17,11 +18,11 @@ interface Health {
 }
 
 export const endpointHealth: Command = {
-  operands: '',
+  operands: '[URL...]',
   example: 'endpoint health --cluster',
   flags: [option('cluster', 'bool', false, 'Use all endpoints from the member list')],
   async run(call) {
-    refuseSurplus(call, 0, 'Name the members with --endpoints or --cluster.');
+    refuseSurplus(call, 0, ENDPOINTS_ADVICE);
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();
     const responses = await Promise.all(endpoints.map((endpoint) => healthOf(call, client, endpoint)));

@@ -7,6 +7,7 @@ import type { Output } from '../../tool/output.js';
 import { type Command, option, refuseSurplus } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { field, headerFields } from '../print/fields.js';
+import { ENDPOINTS_ADVICE } from '../surplus-words.js';
 
 const HEADERS = [
   'ENDPOINT',
@@ -27,11 +28,11 @@ interface EndpointResult {
 }
 
 export const endpointStatus: Command = {
-  operands: '',
+  operands: '[URL...]',
   example: 'endpoint status --cluster --write-out=table',
   flags: [option('cluster', 'bool', false, 'Use all endpoints from the member list')],
   async run(call) {
-    refuseSurplus(call, 0, 'Name the members with --endpoints or --cluster.');
+    refuseSurplus(call, 0, ENDPOINTS_ADVICE);
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();
     const responses: EndpointResult[] = [];

@@ -67,6 +67,10 @@ export const makeMirror: Command = {
         'Warning: --dest-prefix is empty, so the keys keep their prefix. --no-dest-prefix removes it.',
       );
     const extraKeys = extraKeysOf(call);
+    if (call.isGiven('prefix') && call.text('prefix') === '')
+      call.terminal.note(
+        'Warning: --prefix is empty, so all keys are mirrored. Leave it out if that is meant.',
+      );
     const source = await call.connect();
     const target = await connectTo(call, destination);
     const progress = call.terminal.openProgress();
@@ -108,6 +112,13 @@ function extraKeysOf(call: Call): MirrorOptions['extraKeys'] {
   if (targetPrefix(call) === '') {
     throw badArguments(
       '--prune would apply to every key of the destination. Limit it with --prefix or --dest-prefix, or delete the keys yourself.',
+    );
+  }
+  // An unset shell variable would change which keys count as extra.
+  const empty = ['prefix', 'dest-prefix'].find((flag) => call.isGiven(flag) && call.text(flag) === '');
+  if (empty !== undefined) {
+    throw badArguments(
+      `--${empty} is empty, so --prune could delete the wrong keys. Name a prefix, or leave out --${empty}.`,
     );
   }
   return 'prune';

@@ -1,12 +1,13 @@
 import { AuthRoleGrantPermissionResponse, PermissionType } from '../../../rpc/wire/index.js';
-import { badArguments, type Command, refuseSurplus } from '../command.js';
+import { badArguments, type Command, refuseOrWarn, refuseSurplus } from '../command.js';
+import { ALL_KEYS_ADVICE, allKeysFlag, isAllKeys } from '../key-range.js';
 import { permissionRange, RANGE_FLAGS, withoutIgnoredEnd } from '../permission-range.js';
 import { doneView } from '../print/done-view.js';
 
 export const roleGrantPermission: Command = {
   operands: '<role> <read|write|readwrite> <key> [range_end]',
   example: 'role grant-permission readers read --prefix config/',
-  flags: RANGE_FLAGS,
+  flags: [...RANGE_FLAGS, allKeysFlag('grant')],
   async run(call) {
     const [name, type, ...range] = call.args;
     if (name === undefined || type === undefined || range.length === 0) {
@@ -20,8 +21,15 @@ export const roleGrantPermission: Command = {
     const perm = { permType, ...permissionRange(call, range) };
     if (withoutIgnoredEnd(perm, range) !== undefined)
       throw badArguments(
-        "the key is empty, but the range has an end. Name the first key, or grant all keys with --prefix ''.",
+        "the key is empty, but the range has an end. Name the first key, or grant all keys with --prefix '' --all.",
       );
+    if (isAllKeys(perm) && !call.is('all')) {
+      refuseOrWarn(
+        call,
+        `this would grant all keys. ${ALL_KEYS_ADVICE}`,
+        `this grants all keys. ${ALL_KEYS_ADVICE}`,
+      );
+    }
     const client = await call.connect();
     const response = await client.rpc.auth.roleGrantPermission({ name, perm });
     call.print(doneView(AuthRoleGrantPermissionResponse, response, `Role ${name} updated`));

@@ -6,6 +6,7 @@ import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { parseCompare } from '../compare-line.js';
 import { txnView } from '../print/kv-views.js';
+import { withOperandsOnly } from '../surplus-words.js';
 import { splitWords, trimSpace } from '../words.js';
 import { DEL_FLAGS, deleteRequest } from './del.js';
 import { GET_FLAGS, rangeRequest } from './get.js';
@@ -72,8 +73,10 @@ async function parseRequest(call: Call, line: string): Promise<Draft<RequestOp>>
   const given = (flags: readonly ToolFlag[]): Arguments => new Arguments(parseWords(flags, words, line));
   // Like every command, these may be abbreviated.
   switch (['get', 'put', 'del'].find((whole) => name !== '' && whole.startsWith(name!))) {
-    case 'get':
-      return { requestRange: rangeRequest(given(GET_FLAGS)) };
+    case 'get': {
+      const parsed = withOperandsOnly(call, 'get', parseWords(GET_FLAGS, words, line));
+      return { requestRange: rangeRequest(new Arguments(parsed)) };
+    }
     case 'put':
       return { requestPut: await putRequest(given(PUT_FLAGS), async () => new Uint8Array()) };
     case 'del':

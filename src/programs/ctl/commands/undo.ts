@@ -6,6 +6,7 @@ import { ARCHIVE_FLAGS, TARGET_FLAGS } from '../../tool/archive-flags.js';
 import { CommandError } from '../../tool/command-error.js';
 import { StepProgress } from '../../tool/step-progress.js';
 import { type Command, option } from '../command.js';
+import { allKeysFlag } from '../key-range.js';
 import { type Sources, withPast } from '../undo/pasts.js';
 import { type DatedPlan, preview, report } from '../undo/report.js';
 import { requestOf, type UndoRequest } from '../undo/request.js';
@@ -16,6 +17,7 @@ export const undo: Command = {
   flags: [
     option('prefix', 'bool', false, 'Undo the changes of all keys with this prefix'),
     option('from-key', 'bool', false, 'Undo the changes of all keys greater than or equal to this key'),
+    allKeysFlag('undo the changes of'),
     ...TARGET_FLAGS,
     option(
       'revision',

@@ -6,6 +6,7 @@ import { CommandError } from '../../tool/command-error.js';
 import { goQuoted } from '../../tool/go-text.js';
 import { type Call, type Command, option, refuseSurplus } from '../command.js';
 import { nameOf, watchView } from '../print/watch-view.js';
+import { withoutSurplus } from '../surplus-words.js';
 import { WatchSession } from '../watch-session.js';
 import { type Watched, type WatchVariables, watchedBy, watchVariables } from '../watch-words.js';
 import { splitWords } from '../words.js';
@@ -28,7 +29,7 @@ export const watch: Command = {
   async run(call) {
     const variables = watchVariables(call.terminal.environment);
     if (call.is('interactive')) return takeLines(call, variables);
-    const watched = watchedBy(call, variables);
+    const watched = watchedBy(call, call, variables);
     const client = await call.connect();
     const note = (line: string): void => call.terminal.note(line);
     await follow(call, sessionOf(client, note, call, watched), watched.program);
@@ -86,14 +87,18 @@ async function runFor(
 
 /** Each line starts another watch. The command exits when the first watch ends. */
 async function takeLines(call: Call, variables: WatchVariables): Promise<void> {
-  refuseSurplus(call, 0, 'With --interactive, type them after "watch" on standard input.');
+  refuseSurplus(
+    { args: withoutSurplus(call, call.args, 0) },
+    0,
+    'With --interactive, type them after "watch" on standard input.',
+  );
   const client = await call.connect();
   const note = (line: string): void => call.terminal.note(line);
   const sessions: WatchSession[] = [];
   const begin = (words: readonly string[]): void | Promise<void> => {
     const given = parsedWords(call, words);
     if (given === undefined) return;
-    const watched = watchedBy(given, variables);
+    const watched = watchedBy(call, given, variables);
     const session = sessionOf(client, note, given, watched);
     sessions.push(session);
     return follow(call, session, watched.program);

@@ -6,7 +6,7 @@ import { rangeOfPrefix } from '../../../clients/client/index.js';
 import { targetOf } from '../../tool/archive-flags.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call } from '../command.js';
-import { checkOneRange, keyRange } from '../key-range.js';
+import { ALL_KEYS_ADVICE, checkOneRange, isAllKeys, keyRange } from '../key-range.js';
 import type { PastTarget } from './pasts.js';
 
 /** The revisions of a mistake, with both ends. */
@@ -25,13 +25,15 @@ export interface UndoRequest extends UndoOptions {
 /** Throws CommandError. */
 export function requestOf(call: Call): UndoRequest {
   // A span limits the undo by itself, whereas a rewind of all keys must be asked for in so many words.
-  const isAllKeys =
+  const isWholeSpan =
     call.args.length === 0 && call.isGiven('revision') && !call.is('prefix') && !call.is('from-key');
-  if ((call.args.length === 0 && !isAllKeys) || call.args.length > 2)
+  if ((call.args.length === 0 && !isWholeSpan) || call.args.length > 2)
     throw badArguments('undo needs a key, and optionally a range_end');
   if (call.format !== 'simple') throw new CommandError(`${call.format} not supported as output format`, 4);
   checkOneRange(call);
-  const range = isAllKeys ? rangeOfPrefix(EMPTY_BYTES) : keyRange(call);
+  const range = isWholeSpan ? rangeOfPrefix(EMPTY_BYTES) : keyRange(call);
+  if (!isWholeSpan && isAllKeys(range) && !call.is('all') && !call.is('dry-run'))
+    throw badArguments(`this would undo the changes of all keys. ${ALL_KEYS_ADVICE}`);
   const goal = goalOf(call);
   const goneLeases = call.text('gone-leases');
   if (goneLeases !== 'skip' && goneLeases !== 'detach')
