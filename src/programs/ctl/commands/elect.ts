@@ -2,7 +2,7 @@ import type { Client } from '../../../clients/client/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { isEtcdError } from '../failures.js';
-import { holdUntil } from '../lock/holder.js';
+import { acquiring, checkName, holdUntil } from '../lock/holder.js';
 import { showKey } from '../show-key.js';
 
 const TTL_SECONDS = 60;
@@ -16,6 +16,7 @@ export const elect: Command = {
     if (name === undefined || call.args.length > 2) {
       throw badArguments('elect takes one election name argument and an optional proposal argument');
     }
+    checkName(call, name);
     if (call.is('listen')) {
       if (proposal !== undefined) throw badArguments('proposal given but -l is set');
       await observe(call, await call.connectWhole(), name);
@@ -41,13 +42,9 @@ async function observe(call: Call, client: Client, name: string): Promise<void> 
 
 async function campaign(call: Call, client: Client, name: string, proposal: string): Promise<void> {
   const stop = call.terminal.stopSignal();
-  const leadership = await client
-    .election(name)
-    .campaign(proposal, { ttl: TTL_SECONDS, signal: stop })
-    .catch((error: unknown) => {
-      if (stop.aborted && isEtcdError(error)) throw new CommandError('context canceled');
-      throw error;
-    });
+  const leadership = await acquiring(client, stop, () =>
+    client.election(name).campaign(proposal, { ttl: TTL_SECONDS, signal: stop }),
+  );
   try {
     await showKey(call, client, leadership.key);
     await holdUntil(leadership, stop, 'elect: session expired');

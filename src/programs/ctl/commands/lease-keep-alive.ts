@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { once } from 'node:events';
 import type { RpcClient } from '../../../host/node/client/rpc-client.js';
 import type { LeaseKeepAliveResponse } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
@@ -7,6 +7,9 @@ import { orFail } from '../failures.js';
 import { leaseHex, parseLeaseId } from '../numbers.js';
 import { field, headerFields } from '../print/fields.js';
 import { headerView, leaseJson } from '../print/lease-views.js';
+
+const EXIT_LOST = 2;
+const NOT_FOUND = 'etcdserver: requested lease not found';
 
 export const leaseKeepAlive: Command = {
   operands: '<lease>',
@@ -18,25 +21,50 @@ export const leaseKeepAlive: Command = {
       throw badArguments('lease keep-alive command needs lease ID as argument');
     }
     const id = parseLeaseId(text);
-    const client = await call.connect();
     if (call.is('once')) {
-      const response = await renew(client, id);
-      if (response.ttl <= 0) throw new CommandError('etcdserver: requested lease not found', 2);
+      const response = await renew(await call.connect(), id);
+      if (response.ttl <= 0) throw new CommandError(NOT_FOUND, EXIT_LOST);
       show(call, response);
       return;
     }
-    for (;;) {
-      const response = await renew(client, id);
-      if (response.ttl <= 0) break;
-      show(call, response);
-      await sleep((response.ttl * 1000) / 3);
-    }
+    const problem = await keepUntilLost(call, id);
     call.say(`lease ${leaseHex(id)} expired or revoked.`);
+    // etcdctl succeeds here, and scripts with `set -e` rely on that.
+    if (call.program !== 'etcdctl') throw new CommandError(problem, EXIT_LOST);
   },
 };
 
-/** Each renewal uses its own stream, so after a lost connection the next one simply reconnects. */
-async function renew(client: RpcClient, id: bigint): Promise<LeaseKeepAliveResponse> {
+/** Resolves with the reason why the lease is lost. */
+async function keepUntilLost(call: Call, id: bigint): Promise<string> {
+  const client = await call.connectWhole();
+  const learning = client.learnOtherMembers();
+  const first = await renew(client, id);
+  if (first.ttl <= 0) return NOT_FOUND;
+  let isGone = false;
+  let breaks = 0;
+  const lease = client.keepLeaseFor(id, first.ttl, {
+    onResponse(response) {
+      isGone = response.ttl <= 0;
+      breaks = 0;
+      if (!isGone) show(call, response);
+    },
+    onBreak(error) {
+      // A single break is routine, for example when a token expires.
+      if (error === undefined || ++breaks !== 2) return;
+      call.terminal.note(`Warning: ${error.message}. Trying again until the lease's TTL has passed.`);
+    },
+  });
+  const lost = once(lease.signal, 'abort');
+  // Whoever reads the first line may rely on the other members being known.
+  await learning;
+  show(call, first);
+  await lost;
+  return isGone
+    ? NOT_FOUND
+    : `no member has renewed the lease within its TTL of ${lease.ttl} seconds. Check the cluster with "${call.program} doctor", and grant a new lease.`;
+}
+
+async function renew(client: Pick<RpcClient, 'rpc'>, id: bigint): Promise<LeaseKeepAliveResponse> {
   const stream = client.rpc.keepAlive();
   stream.send({ id });
   try {

@@ -1,6 +1,8 @@
 /** What `lock` and `elect` do while they hold something. */
-import type { Lock } from '../../../clients/client/index.js';
+import type { Client, Lock } from '../../../clients/client/index.js';
 import { CommandError } from '../../tool/command-error.js';
+import { type Call, refuseOrWarn } from '../command.js';
+import { isEtcdError } from '../failures.js';
 import type { Terminal } from '../terminal.js';
 import { ProcessTree } from './process-tree.js';
 
@@ -14,6 +16,30 @@ const GRACE_MS_MAX_IF_TAKEN = 500;
 const IGNORED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2', 'SIGALRM'] as const;
 
 type Held = Pick<Lock, 'isHeld' | 'signal' | 'lease'>;
+
+/**
+ * Acquires something under a lease that the other members can renew. They are known before this resolves, because a program
+ * under a lock may stop the only endpoint at once.
+ */
+export async function acquiring<T>(client: Client, stop: AbortSignal, acquire: () => Promise<T>): Promise<T> {
+  try {
+    const [held] = await Promise.all([acquire(), client.learnOtherMembers()]);
+    return held;
+  } catch (error) {
+    if (stop.aborted && isEtcdError(error)) throw new CommandError('context canceled');
+    throw error;
+  }
+}
+
+/** The candidates are the keys below `NAME/`, so with an empty name they include other programs' keys. */
+export function checkName(call: Call, name: string): void {
+  if (name === '') {
+    refuseOrWarn(
+      call,
+      'the name is empty, so every key that begins with "/" counts as a holder. Give a name, or check for an unset variable.',
+    );
+  }
+}
 
 /** Resolves with `end`, or as soon as the hold is lost. The result is the time that a program may still take to stop. */
 async function watch(held: Held, end: Promise<unknown>): Promise<number> {

@@ -1,0 +1,186 @@
+/** `lock`, `elect` and `lease keep-alive` keep their lease while the cluster allows, and fail when it is lost. */
+import assert from 'node:assert/strict';
+import { describe, type TestContext, test } from 'node:test';
+import { type Client, connect } from '../../../src/programs/exports/client.js';
+import {
+  ClusterProcess,
+  eventually,
+  MemberProcess,
+  skipWithoutServer,
+  TestAuthority,
+} from '../../support/harness/index.js';
+import { enableAuth } from '../backup/support.js';
+import { runAsEtcdctl, runQuoinctl } from './runners.js';
+import { Running } from './running.js';
+
+const TTL = 9;
+
+function start(t: TestContext, member: MemberProcess, ...args: string[]): Running {
+  const running = new Running(member, ...args);
+  t.after(() => running.stop('SIGKILL'));
+  return running;
+}
+
+async function launch(t: TestContext) {
+  const member = await MemberProcess.launch('quoin');
+  t.after(() => member.kill9());
+  return member;
+}
+
+const keysBelow = (client: Client, prefix: string) => client.prefix(prefix).list().toArray();
+const grant = async (client: Client, ttl: number) => (await client.rpc.lease.grant({ ttl })).id;
+const renewalsOf = ({ output }: Running): number => output.match(/keepalived/g)?.length ?? 0;
+
+/** Resolves when a lease that was granted just now, and that nobody renews, has expired. */
+async function outliveTtl(client: Client): Promise<void> {
+  const id = await grant(client, TTL + 1);
+  await eventually(async () => (await client.rpc.lease.timeToLive({ id })).ttl < 0);
+}
+
+describe('leases of quoinctl', { skip: skipWithoutServer('quoin'), concurrency: 2 }, () => {
+  for (const fault of ['kill9', 'pause'] as const) {
+    test(`the other members renew and release, with TLS and a password: ${fault}`, async (t) => {
+      const authority = await TestAuthority.make('authority');
+      const { cert, key } = await authority.issue();
+      const cluster = await ClusterProcess.launch('quoin', {
+        flags: [`--cert-file=${cert}`, `--key-file=${key}`, '--bcrypt-cost=4'],
+        tls: { clients: { ca: authority.ca } },
+      });
+      t.after(() => cluster.stop());
+      const local = await cluster.leader();
+      const others = cluster.members.filter((member) => member !== local);
+      await using client = connect({
+        endpoints: others.map(({ clientUrl }) => clientUrl),
+        tls: { caFile: authority.ca },
+        user: { name: 'root', password: 'pw' },
+      });
+      await enableAuth(client.rpc, 'pw');
+      const flags = [`--cacert=${authority.ca}`, '--user=root:pw', '--command-timeout=20s'];
+      const holder = start(t, local, ...flags, 'lock', 'l', `--ttl=${TTL}`);
+      const leader = start(t, local, ...flags, 'elect', 'e', 'me');
+      await Promise.all([holder.says('l/'), leader.says('e/')]);
+      const waiter = start(t, local, ...flags, 'lock', 'l', `--ttl=${TTL}`, 'echo', 'ran');
+      const id = await grant(client, TTL);
+      const keeper = start(t, local, ...flags, 'lease', 'keep-alive', id.toString(16));
+      await keeper.says('keepalived');
+      await eventually(async () => (await keysBelow(client, 'l/')).length === 2);
+
+      await local[fault]();
+      await eventually(() => client.put('serves', 'again', { timeoutMs: 1000 }).then(() => true));
+      await outliveTtl(client);
+      assert.equal((await keysBelow(client, 'l/')).length, 2, holder.output + waiter.output);
+      assert.ok((await client.rpc.lease.timeToLive({ id })).ttl >= 0, keeper.output);
+
+      assert.deepEqual(await Promise.all([holder.stop(), leader.stop()]), [0, 0]);
+      assert.equal((await keysBelow(client, 'l/')).length, 1);
+      assert.deepEqual(await keysBelow(client, 'e/'), []);
+      await client.rpc.lease.revoke({ id });
+      assert.equal(await keeper.code, 2);
+      assert.match(keeper.output, /requested lease not found/);
+      // The waiter cannot take its turn without its own endpoint, so it must leave the queue.
+      assert.equal(await waiter.code, 1);
+      assert.doesNotMatch(waiter.output, /^ran/m);
+      await eventually(async () => (await keysBelow(client, 'l/')).length === 0);
+    });
+  }
+
+  for (const kind of ['belongs to another cluster', 'has no TLS'] as const) {
+    test(`a learned URL is not used if it ${kind}`, async (t) => {
+      const stranger = await launch(t);
+      const authority = await TestAuthority.make('authority');
+      const { cert, key } = await authority.issue();
+      const isSecure = kind === 'has no TLS';
+      const member = await MemberProcess.launch('quoin', {
+        flags: [
+          `--advertise-client-urls=${stranger.clientUrl}`,
+          ...(isSecure ? [`--cert-file=${cert}`, `--key-file=${key}`] : []),
+        ],
+        ...(isSecure && { tls: { clients: { ca: authority.ca } } }),
+      });
+      t.after(() => member.kill9());
+      await using client = connect({
+        endpoints: member.clientUrl,
+        ...(isSecure && { tls: { caFile: authority.ca } }),
+      });
+      await using foreign = connect(stranger.endpoint);
+      await foreign.rpc.lease.grant({ id: 7n, ttl: 600 });
+      await client.rpc.lease.grant({ id: 7n, ttl: TTL });
+      const keeper = start(
+        t,
+        member,
+        ...(isSecure ? [`--cacert=${authority.ca}`] : []),
+        'lease',
+        'keep-alive',
+        '7',
+      );
+      await keeper.says('keepalived');
+      await member.kill9();
+      await eventually(() => /TTL\(600\)|Error/.test(keeper.output));
+      assert.match(keeper.output, /Error: no member has renewed the lease/);
+      assert.equal(await keeper.code, 2);
+      // Only the check of the cluster's ID sends a transaction.
+      const metrics = await (await fetch(`${stranger.clientUrl}/metrics`)).text();
+      assert.equal(/^grpc_server_started_total\{.*"Txn".* [1-9]/m.test(metrics), !isSecure);
+    });
+  }
+
+  test('lease keep-alive outlasts an outage that is longer than --command-timeout', async (t) => {
+    const member = await launch(t);
+    await using client = connect(member.endpoint);
+    const id = (await grant(client, 21)).toString(16);
+    const keeper = start(t, member, '--command-timeout=1s', 'lease', 'keep-alive', id);
+    await keeper.says('keepalived');
+    await member.kill9();
+    await keeper.says('Trying again');
+    const before = renewalsOf(keeper);
+    await member.start();
+    await eventually(() => renewalsOf(keeper) > before, { details: () => keeper.output });
+  });
+
+  test('a lease that is gone fails lease keep-alive, except under the name etcdctl', async (t) => {
+    const words = [`--endpoints=${(await launch(t)).endpoint}`, 'lease', 'keep-alive', '7'];
+    for (const [run, expected] of [
+      [runQuoinctl, 2],
+      [runAsEtcdctl, 0],
+    ] as const) {
+      const { code, stdout } = await run(words, { input: '', env: {} });
+      assert.deepEqual([code, stdout], [expected, 'lease 0000000000000007 expired or revoked.\n']);
+    }
+  });
+
+  test('lock --wait gives up with 75 and leaves no key, or takes the lock in time', async (t) => {
+    const member = await launch(t);
+    await using client = connect(member.endpoint);
+    const lock = (wait: string) =>
+      start(t, member, 'lock', 'l', '--ttl=600', `--wait=${wait}`, 'echo', 'ran');
+    for (const wait of ['0', '1ms']) assert.equal(await lock(wait).code, 0);
+    const held = await client.lock('l');
+    for (const [wait, waitMs] of [
+      ['0', 0],
+      ['3s', 3000],
+    ] as const) {
+      const startedAt = performance.now();
+      const late = lock(wait);
+      assert.equal(await late.code, 75, late.output);
+      assert.ok(performance.now() - startedAt >= waitMs);
+      assert.match(late.output, /^Error: the lock is held/);
+      assert.equal((await keysBelow(client, 'l/')).length, 1);
+      assert.equal((await client.rpc.lease.leases()).leases.length, 1);
+    }
+    const patient = lock('1000h');
+    await eventually(async () => (await keysBelow(client, 'l/')).length === 2);
+    await held.release();
+    assert.deepEqual([await patient.code, patient.output], [0, 'ran\n']);
+    assert.equal(await lock('-1s').code, 128);
+  });
+
+  test('lock --wait ends without a leader, and does not call the lock held', async (t) => {
+    const cluster = await ClusterProcess.launch('quoin', { size: 2 });
+    t.after(() => cluster.stop());
+    await cluster.members[1]!.kill9();
+    const runs = ['0', '1s'].map((wait) =>
+      start(t, cluster.members[0]!, 'lock', 'l', `--wait=${wait}`, 'true'),
+    );
+    assert.deepEqual(await Promise.all(runs.map(({ code }) => code)), [1, 1]);
+  });
+});
