@@ -95,6 +95,7 @@ for (const program of ['quoin', 'etcd'] as const) {
         'undo',
         '--prefix',
         '',
+        '--all',
         `--to-revision=${header!.revision - 1}`,
         '--yes',
       ]);
