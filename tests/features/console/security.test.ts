@@ -77,6 +77,7 @@ test('over TLS the console asks for no client certificate', async (t) => {
     `--key-file=${key}`,
     `--trusted-ca-file=${authority.ca}`,
     '--client-cert-auth',
+    '--listen-metrics-urls=https://127.0.0.1:0',
   ];
   const link = await linkOf(await launch(t, '--listen-console-urls=https://127.0.0.1:0', ...tls));
   assert.equal((await httpGet(`${new URL(link).origin}/mark.svg`, 10_000, { ca: authority.ca })).status, 200);
