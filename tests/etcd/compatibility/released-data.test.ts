@@ -115,6 +115,7 @@ const RELEASES: readonly Release[] = [
   withArchive('0.7', 3774682055, '2027-01-03T04:01:13Z', true),
   withArchive('0.8', 3774682055, '2027-01-04T12:14:20Z', true),
   withArchive('0.9', 3774682055, '2027-01-05T13:02:18Z', true),
+  withArchive('0.10', 3774682055, '2027-01-09T15:18:11Z', true),
 ];
 
 async function check(client: RawClient, release: Release): Promise<void> {

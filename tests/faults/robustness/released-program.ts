@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { REPOSITORY_ROOT } from '../../support/harness/index.js';
 
-export const LAST_RELEASE = { name: '0.9', commit: '66bfcc1' };
+export const LAST_RELEASE = { name: '0.10', commit: '0cb7047' };
 
 /** Leaves out the release's tests and pages, which take most of the time of its own build. */
 function buildServer(cwd: string): void {

@@ -43,7 +43,7 @@ test('links of versions 1 to 4, and seeds of the former peer protocol, are outda
 });
 
 test('the links of the last release open and run all their actions', async () => {
-  const links = linksOf('0.9');
+  const links = linksOf('0.10');
   assert.equal(links.length, 8);
   for (const [name, fragment] of links) {
     const link = current.decodeFragment(fragment);
@@ -60,7 +60,7 @@ test('the links of the last release open and run all their actions', async () =>
 
 test('the links of version 5 keep their names, actions and default options', () => {
   assert.equal(linksOf('0.6').length, 38);
-  for (const [name, fragment, checksum] of ['0.6', '0.9'].flatMap(linksOf)) {
+  for (const [name, fragment, checksum] of ['0.6', '0.9', '0.10'].flatMap(linksOf)) {
     const link = current.decodeFragment(fragment);
     assert.ok(NAMES.includes(name) && link.kind === 'script', name);
     assert.equal(crc32c(Buffer.from(JSON.stringify(link.script.actions))).toString(16), checksum, name);
