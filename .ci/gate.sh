@@ -38,6 +38,7 @@ step_interop() {
 # The extended step builds the package in a clean clone, and installs it from git.
 step_package() {
   need_system
+  need_packages systemd python3-seccomp
   npm test -- --all tests/release/package/ --except=install.test
 }
 

@@ -36,6 +36,7 @@ test('each volume is reported once, and only if it is there', async () => {
     {
       volumes: [],
       unusedDatabaseBytes: 0,
+      isCacheUnknown: false,
       certificates: [],
       admitsClientsAsPeers: false,
       droppedLogLines: 0,

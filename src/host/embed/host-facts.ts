@@ -5,6 +5,7 @@ import type { LogSink } from '../../base/platform/index.js';
 import type { CertificateValidity, HostFacts, VolumeSpace } from '../../member/api/index.js';
 import type { MemberFiles } from '../../member/lifecycle/index.js';
 import { diskSpaceOf } from '../node/fs/disk-space.js';
+import { whyCacheIsUnknown } from '../node/lmdb/mapping-calls.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import { admitsClientsAsPeers } from '../node/tls/shared-authority.js';
 import type { MemberTls } from './listeners/tls-files.js';
@@ -16,6 +17,7 @@ export class HostFactsReader {
   readonly #log: LogSink | undefined;
   /** Undefined for a member in memory. */
   readonly #unused: UnusedDatabases | undefined;
+  readonly #isCacheUnknown: boolean;
 
   constructor({ folders, copies }: Pick<MemberFiles, 'folders' | 'copies'>, tls: MemberTls, log?: LogSink) {
     this.#folders = folders;
@@ -23,6 +25,7 @@ export class HostFactsReader {
     this.#log = log;
     this.#unused = copies && new UnusedDatabases(folders.memberDir);
     void this.#unused?.refresh();
+    this.#isCacheUnknown = this.#unused !== undefined && whyCacheIsUnknown() !== undefined;
   }
 
   /** For a caller that cannot wait for {@link refresh}. It sees a change the next time. */
@@ -36,6 +39,7 @@ export class HostFactsReader {
     return {
       volumes: this.#unused === undefined ? [] : volumesOf(this.#folders),
       unusedDatabaseBytes: this.#unused?.bytes ?? 0,
+      isCacheUnknown: this.#isCacheUnknown,
       certificates: [...certificatesOf(clients, ''), ...certificatesOf(peers, 'peer-')],
       admitsClientsAsPeers: clients !== undefined && admitsClientsAsPeers(clients, peers),
       droppedLogLines: this.#log?.droppedCount ?? 0,

@@ -52,7 +52,7 @@ import { type Monitoring, openMonitoring } from './monitoring.js';
 import { type OpenMember, openMember } from './open-member.js';
 import { peerEndpoints } from './peer-endpoints.js';
 import { requireRootPassword } from './root-user.js';
-import { closingFields, noteServing, noteStart } from './start-note.js';
+import { closingFields, noteServing, noteStart, noteUnknownCache } from './start-note.js';
 import { type MemberStorage, type OpenStorage, openOnDisk } from './storage.js';
 import { bindListeners, listenWithoutMember, SYSTEM, supervisorSettingsOf } from './supervision.js';
 
@@ -202,6 +202,7 @@ export class Server {
     const { config, log, openStorage = openOnDisk, onFailure = () => {} } = parts;
     this.#parts = parts;
     this.#config = config;
+    if (openStorage === openOnDisk) noteUnknownCache(log);
     this.#supervisor = new Supervisor(supervisorSettingsOf(config, log), {
       ...SYSTEM,
       clock: serverClock,

@@ -7,6 +7,7 @@ import { API_VERSION, QUOIN_VERSION } from '../../rpc/wire/index.js';
 import type { DataDir } from '../../store/storage/index.js';
 import { shownCommandLine } from '../config/secrets.js';
 import type { ServerConfig } from '../config/server-config.js';
+import { whyCacheIsUnknown } from '../node/lmdb/mapping-calls.js';
 import { readMemory } from '../node/runtime/memory-limit.js';
 
 function urlFields(config: ServerConfig): Readonly<Record<string, unknown>> {
@@ -51,6 +52,16 @@ export function noteStart(
     'initial-cluster': initialClusterText(config),
   });
   log.log('info', 'planned the memory', limitFields(readMemory(config.memoryLimitBytes)));
+}
+
+export function noteUnknownCache(log: LogSink): void {
+  const reason = whyCacheIsUnknown();
+  if (reason === undefined) return;
+  log.log('warn', 'this member cannot tell which pages of the database are cached', {
+    reason,
+    effect: 'while a read waits for the disk, the member serves nobody',
+    remedy: 'run it on Linux, and allow the system call mincore, in a systemd unit with SystemCallFilter',
+  });
 }
 
 export function noteServing(config: ServerConfig, memberId: bigint, log: LogSink): void {

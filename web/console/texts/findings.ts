@@ -235,6 +235,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '磁盘的剩余空间不足以完成修复',
     '修复需要两倍于已用数据的空间。请扩容磁盘或删除其他文件。quoinutl copies list 会列出成员保留的旧数据。',
   ],
+  'page-cache-unknown': [
+    '成员无法查询数据库的哪些页面在页缓存中',
+    '一次读取等待磁盘时，整个成员都会停顿。请在 Linux 上运行成员，并允许系统调用 mincore。在 systemd 单元中，请把它加入 SystemCallFilter。',
+  ],
   'disk-stalled': [
     '磁盘没有响应，集群少了一个副本',
     '在此期间请勿停止其他成员。请检查磁盘是否已满，以及内核日志中是否有 I/O 错误。',

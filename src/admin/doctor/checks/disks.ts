@@ -77,6 +77,7 @@ function findingsOf({ members }: Facts): Finding[] {
       return [
         ...(stall === undefined ? [slow(member, LOG_WRITES), slow(member, COMMITS)] : [stall]),
         ...(full.length > 0 ? full : [repairShortage(member)]),
+        unknownCache(member),
       ];
     })
     .filter((finding) => finding !== undefined);
@@ -135,6 +136,20 @@ export function repairShortage(member: MemberFacts): Finding | undefined {
     reason:
       'If its files are damaged, the member stays down until the disk has enough free space for a snapshot in addition to those files.',
     remedy: MAKE_ROOM,
+    commands: [],
+  };
+}
+
+function unknownCache(member: MemberFacts): Finding | undefined {
+  if (member.metrics?.sum('quoin_page_cache_unknown') !== 1) return undefined;
+  return {
+    severity: 'warning',
+    code: 'page-cache-unknown',
+    subjects: [nameOf(member)],
+    problem: 'the member cannot ask which pages of its database are in the page cache',
+    reason: 'While one read waits for the disk, the member serves nobody, and renews no lease.',
+    remedy:
+      'Run the member on Linux, and allow the system call mincore. In a systemd unit, add it to SystemCallFilter. The log of the start names the cause.',
     commands: [],
   };
 }

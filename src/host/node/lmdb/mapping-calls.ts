@@ -16,6 +16,8 @@ export interface MappingCalls {
   unmap(address: number, bytes: number): void;
   /** Fills a byte for each page, whose lowest bit is set if the page is cached. Returns false if the system refuses. */
   askCached(address: number, bytes: number, into: Uint8Array): boolean;
+  /** Returns the name of the error if the system refuses every such question, as a filter of system calls may. */
+  refusalToTell(): string | undefined;
   copy(into: Uint8Array, address: number, bytes: number): void;
   /** Throws if the system refuses. */
   lock(address: number, bytes: number): void;
@@ -44,6 +46,8 @@ function load(): MappingCalls | undefined {
       },
       unmap: libc.func('int munmap(intptr_t, size_t)'),
       askCached: (address, bytes, into) => mincore(address, bytes, into) === 0,
+      refusalToTell: () =>
+        mincore(0, 0, new Uint8Array(1)) === 0 ? undefined : getSystemErrorName(-koffi.errno()),
       copy: libc.func('void memcpy(uint8_t *, intptr_t, size_t)'),
       lock(address, bytes) {
         if (mlock(address, bytes) !== 0) throw new Error(`mlock: ${getSystemErrorName(-koffi.errno())}`);
@@ -63,4 +67,13 @@ let loaded: MappingCalls | undefined;
 export function mappingCalls(): MappingCalls | undefined {
   loaded ??= load();
   return loaded;
+}
+
+/** Returns why this process cannot ask which pages are cached, or undefined if it can. */
+export function whyCacheIsUnknown(): string | undefined {
+  if (process.platform !== 'linux') return 'only Linux can tell';
+  const calls = mappingCalls();
+  if (calls === undefined) return 'the package koffi cannot be loaded';
+  const refusal = calls.refusalToTell();
+  return refusal && `mincore: ${refusal}`;
 }

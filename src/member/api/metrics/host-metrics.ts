@@ -18,15 +18,15 @@ export interface CertificateValidity {
 export interface HostFacts {
   readonly volumes: readonly VolumeSpace[];
   readonly unusedDatabaseBytes: number;
+  /** True if the member has a database file, and cannot ask which of its pages are cached. */
+  readonly isCacheUnknown: boolean;
   readonly certificates: readonly CertificateValidity[];
   readonly admitsClientsAsPeers: boolean;
   readonly droppedLogLines: number;
 }
 
-export function writeHostMetrics(
-  out: Exposition,
-  { volumes, unusedDatabaseBytes, certificates, admitsClientsAsPeers, droppedLogLines }: HostFacts,
-): void {
+export function writeHostMetrics(out: Exposition, facts: HostFacts): void {
+  const { volumes, unusedDatabaseBytes, certificates, admitsClientsAsPeers, droppedLogLines } = facts;
   out.counter(
     'quoin_log_lines_dropped_total',
     'The number of log lines that were dropped because an output did not accept them, summed over all outputs.',
@@ -48,6 +48,11 @@ export function writeHostMetrics(
     'quoin_unused_database_bytes',
     'The size of the database files that the member has set aside, in member/snap/db.unused* and member/replaced*.',
     unusedDatabaseBytes,
+  );
+  out.gauge(
+    'quoin_page_cache_unknown',
+    'Whether the member cannot ask which pages of its database are cached, so that a read from the disk stops all its other work.',
+    Number(facts.isCacheUnknown),
   );
   out.series(
     'quoin_certificate_expiry_timestamp_seconds',

@@ -334,6 +334,7 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
     withC({ flags: new Map([['peer-client-cert-auth', 'true']]) }),
     'cert-auth-without-tls',
   ],
+  ['a filter that refuses mincore', withCounters({ quoin_page_cache_unknown: 1 }), 'page-cache-unknown'],
   ['a disk that hangs', withCounters({ quoin_disk_wal_fsync_pending_seconds: 9 }), 'disk-stalled'],
   ['a database that hangs', withCounters({ quoin_disk_backend_commit_pending_seconds: 9 }), 'disk-stalled'],
   ['a log that is far behind', withCounters({ quoin_disk_wal_lag_seconds: 9 }), 'disk-stalled'],

@@ -37,6 +37,7 @@ const OF_THE_MACHINE = [
   'heartbeat-too-short',
   'disk-sync-slow',
   'disk-commit-slow',
+  'page-cache-unknown',
   'leader-changes',
   'member-flaps',
   'read-slow',
