@@ -24,11 +24,10 @@ import { CommandError } from '../../tool/command-error.js';
 import { countedStep } from '../../tool/step-progress.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
 import { type EtcdQuota, etcdQuotaOf, etcdQuotaText } from '../data-dir/etcd-quota.js';
-import { FOLDER_FLAGS, memberFolders } from '../data-dir/folders.js';
+import { FOLDER_FLAGS, memberFolders, NEWEST_LOG_FLAG } from '../data-dir/folders.js';
 import { handBack } from '../data-dir/hand-back.js';
 import { type EntryChoice, StoppedMember } from '../data-dir/stopped-member.js';
 import { writeSnapshotFile } from '../data-dir/write-snapshot.js';
-import { NEWEST_LOG_FLAG } from './export.js';
 
 export const exportDataDir: Command = {
   operands: '<new data dir | --in-place> --data-dir {data dir}',

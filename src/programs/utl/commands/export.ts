@@ -7,13 +7,6 @@ import { FOLDER_FLAGS, memberFolders } from '../data-dir/folders.js';
 import { StoppedMember } from '../data-dir/stopped-member.js';
 import { writeSnapshotFile } from '../data-dir/write-snapshot.js';
 
-export const NEWEST_LOG_FLAG = flag(
-  'newest-log',
-  'bool',
-  false,
-  'Treat all log entries as committed; use this on the member with the newest log of a stopped cluster',
-);
-
 export const exportSnapshot: Command = {
   operands: '<filename> --data-dir {data dir}',
   example: 'export backup.db --data-dir /var/lib/quoin',
@@ -25,7 +18,12 @@ export const exportSnapshot: Command = {
       'Export only the database and ignore the log; use this if the log is damaged',
     ),
     ...FOLDER_FLAGS,
-    NEWEST_LOG_FLAG,
+    flag(
+      'newest-log',
+      'bool',
+      false,
+      'Keep writes at the end of the log that are not known to be committed, or drop them with =false; if there are any, you must choose',
+    ),
   ],
   required: ['data-dir'],
   async run(call) {
@@ -40,8 +38,9 @@ export const exportSnapshot: Command = {
     const entries = isDatabaseOnly ? 'none' : isNewestLog ? 'all' : 'committed';
     const member = await StoppedMember.open(folders, call, entries);
     try {
-      const { machine, backend, entriesLeftOut } = member;
+      const { machine, backend, writesLeftOut } = member;
       if (machine.appliedIndex === 0) throw new CommandError(`${folders.path} holds no data yet`);
+      if (writesLeftOut > 0 && !call.isGiven('newest-log')) throw new CommandError(choiceText(writesLeftOut));
       const bytes = writeSnapshotFile(backend, path, call.log);
       call.log.log('info', 'exported', {
         path,
@@ -49,13 +48,18 @@ export const exportSnapshot: Command = {
         revision: machine.store.revision,
         'applied-index': machine.appliedIndex,
       });
-      if (entriesLeftOut.length === 0) return;
-      call.log.log('warn', 'entries at the end of the log are not known to be committed and were left out', {
-        entries: entriesLeftOut.length,
-        advice: 'if this member has the newest log of a stopped cluster, use --newest-log',
-      });
+      if (writesLeftOut > 0)
+        call.log.log('warn', 'writes at the end of the log were left out', { writes: writesLeftOut });
     } finally {
       await member.close();
     }
   },
 };
+
+function choiceText(writes: number): string {
+  return (
+    `the log ends with ${writes} ${writes === 1 ? 'write' : 'writes'} that may have been acknowledged, although this member has no record of a commit. Nothing was exported. ` +
+    'If the cluster has stopped for good, export the member with the newest log ("quoinutl verify" shows its end), and add --newest-log. ' +
+    'To export only what this member knows to be committed, add --newest-log=false'
+  );
+}

@@ -5,12 +5,11 @@ import { isBelow } from '../../../host/data-dir/takeover/layout.js';
 import { CommandError } from '../../tool/command-error.js';
 import { goQuoted } from '../../tool/go-text.js';
 import { badArguments, type Command, flag } from '../command.js';
-import { FOLDER_FLAGS, lockFolders, memberFolders } from '../data-dir/folders.js';
+import { FOLDER_FLAGS, lockFolders, memberFolders, NEWEST_LOG_FLAG } from '../data-dir/folders.js';
 import { findCopy, foldersOfCopy } from '../data-dir/with-copies.js';
 import { writeSnapshotFile } from '../data-dir/write-snapshot.js';
 import { checkListFormat } from '../output.js';
 import { LOST_LEASE_TTL_SECONDS, type SalvageReport, salvageMember } from '../salvage/salvage.js';
-import { NEWEST_LOG_FLAG } from './export.js';
 
 export const salvage: Command = {
   operands: '<filename> --data-dir {data dir}',

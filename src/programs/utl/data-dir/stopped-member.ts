@@ -12,7 +12,7 @@ import { LmdbFileReader } from '../../../host/node/lmdb/reader.js';
 import { foreignLogText } from '../../../member/lifecycle/index.js';
 import type { EntryFormat } from '../../../member/server/index.js';
 import { type ConfState, type Entry, EntryKind } from '../../../raft/index.js';
-import { HeaderEncoder, ReplicatedRequestView } from '../../../rpc/wire/index.js';
+import { HeaderEncoder, ReplicatedRequestView, RequestKind } from '../../../rpc/wire/index.js';
 import { changedConfState } from '../../../store/formats/index.js';
 import { Cluster } from '../../../store/membership/index.js';
 import { type BackendReader, Store } from '../../../store/mvcc/index.js';
@@ -44,19 +44,33 @@ import { recordsOf } from './verified-records.js';
  */
 export type EntryChoice = 'committed' | 'all' | 'none';
 
+type RestoredState = Pick<StoppedMember, 'machine' | 'backend' | 'entriesLeftOut' | 'writesLeftOut'>;
+
+/** An idle cluster logs these too. No client's data depends on them. */
+const BOOKKEEPING: readonly RequestKind[] = [
+  RequestKind.LEASE_CHECKPOINT,
+  RequestKind.ALARM,
+  RequestKind.MEMBER_ATTRIBUTES,
+  RequestKind.CLUSTER_VERSION,
+  RequestKind.STATE_HASH,
+  RequestKind.AUTHENTICATE,
+];
+
 export class StoppedMember {
   readonly machine: StateMachine;
   /** All of the state, as a server's backend would hold it. */
   readonly backend: OverlayBackend;
   /** Entries at the end of the log that are not known to be committed, and are not part of the state. */
   readonly entriesLeftOut: readonly Entry[];
+  /** How many of those may change keys, leases or users. */
+  readonly writesLeftOut: number;
   /** Undefined if the log was not read. */
   readonly log: Pick<Replay, 'hardState' | 'metadata'> | undefined;
   readonly #file: LmdbFileReader | undefined;
   readonly #lock: DataDirLock | undefined;
 
   private constructor(
-    state: Pick<StoppedMember, 'machine' | 'backend' | 'entriesLeftOut'>,
+    state: RestoredState,
     log: Replay | undefined,
     file: LmdbFileReader | undefined,
     lock: DataDirLock | undefined,
@@ -64,6 +78,7 @@ export class StoppedMember {
     this.machine = state.machine;
     this.backend = state.backend;
     this.entriesLeftOut = state.entriesLeftOut;
+    this.writesLeftOut = state.writesLeftOut;
     this.log = log;
     this.#file = file;
     this.#lock = lock;
@@ -168,7 +183,7 @@ export async function restoreState(
   log: Replay | undefined,
   choice: EntryChoice,
   onRead?: Counter,
-): Promise<Pick<StoppedMember, 'machine' | 'backend' | 'entriesLeftOut'>> {
+): Promise<RestoredState> {
   const backend = new OverlayBackend(base);
   const store = new Store(backend, { hashSeed: 1 });
   store.restore(store.builder(), onRead);
@@ -176,7 +191,7 @@ export async function restoreState(
   const header = new HeaderEncoder(identity.clusterId, identity.memberId);
   const machine = new StateMachine(store, new Cluster(), header, log?.metadata?.protocol ?? 'quoin');
   machine.restore(backend);
-  if (log === undefined) return { machine, backend, entriesLeftOut: [] };
+  if (log === undefined) return { machine, backend, entriesLeftOut: [], writesLeftOut: 0 };
   if (machine.identity === undefined) machine.claim(identity);
   if (machine.appliedIndex < log.marker.index) {
     throw new CommandError(
@@ -197,7 +212,9 @@ export async function restoreState(
     applied++;
   }
   await store.flush((tx) => machine.persist(tx));
-  return { machine, backend, entriesLeftOut: entries.slice(applied) };
+  const entriesLeftOut = entries.slice(applied);
+  const writesLeftOut = entriesLeftOut.filter((entry) => applier.isWrite(entry)).length;
+  return { machine, backend, entriesLeftOut, writesLeftOut };
 }
 
 /** A sole voter is its own majority, so every durable entry is committed. */
@@ -213,6 +230,11 @@ class Applier {
   constructor(machine: StateMachine, format: EntryFormat) {
     this.#machine = machine;
     this.#format = format;
+  }
+
+  isWrite(entry: Entry): boolean {
+    if (entry.kind !== EntryKind.NORMAL || entry.data.length === 0) return false;
+    return this.#format.decodeRequest(entry, this.#request) && !BOOKKEEPING.includes(this.#request.kind);
   }
 
   apply(entry: Entry): void {
