@@ -50,5 +50,6 @@ export {
   type PeerResponses,
   type RunningResponse,
 } from './start/peer-poller.js';
+export { raisedTerm, restoredLogStart } from './start/restored-log.js';
 export { type ServerEnd, Supervisor, type SupervisorPorts, type SupervisorSettings } from './supervisor.js';
 export { foreignLogText } from './ways-out.js';

@@ -46,6 +46,7 @@ export {
   isRaisedTo,
   type RecordTarget,
   raiseRevision,
+  snapshotTerm,
   writeMembership,
 } from './snapshot/snapshot-import.js';
 export { readSnapshotStatus, type SnapshotStatus } from './snapshot/snapshot-status.js';

@@ -1,9 +1,9 @@
-/** Fills the database of a new cluster's member from a snapshot file, and raises its revision. */
+/** Fills the database of a new cluster's member from a snapshot file, and raises its revision and its term. */
 import type { LogSink } from '../../../base/platform/index.js';
 import { REVISION_STEP } from '../../../member/backup/index.js';
-import type { FirstStart } from '../../../member/lifecycle/index.js';
+import { type FirstStart, raisedTerm } from '../../../member/lifecycle/index.js';
 import type { BoltFile } from '../../../store/bolt/index.js';
-import { importSnapshot } from '../../../store/formats/index.js';
+import { importSnapshot, snapshotTerm } from '../../../store/formats/index.js';
 import type { Backend } from '../../../store/mvcc/index.js';
 import type { DataDir } from '../../../store/storage/index.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
@@ -18,12 +18,17 @@ export interface FileImport {
   readonly log: LogSink;
 }
 
-/** Resolves with the new revision. */
+/** Where the new cluster begins. */
+export interface ImportedFile {
+  readonly revision: number;
+  readonly term: number;
+}
+
 export async function importFile(
   file: BoltFile,
   backend: Backend,
   { folders, start, bump, bumpFlags, log }: FileImport,
-): Promise<number> {
+): Promise<ImportedFile> {
   const bumpRevision = bump ?? REVISION_STEP;
   const options = { identity: start.metadata, members: start.founders, bumpRevision };
   const { revision, revisionBefore, compactRevision, unknownBuckets } = await importSnapshot(
@@ -38,17 +43,19 @@ export async function importFile(
   const chosenRevision = bump ? revision : round;
   // This also replaces the notes about any data that was set aside.
   await new FileLocalState(folders.memberDir, start.metadata.clusterId).saveLineage({ chosenRevision });
+  const term = bumpRevision > 0 || round !== undefined ? raisedTerm(revision, snapshotTerm(file)) : 1;
   if (bumpRevision === 0) {
     log.log('warn', 'the revision goes back to that of the snapshot, so running watchers will miss changes', {
       revision,
       remedy: `unless the snapshot has the last write of the old cluster, restart all clients, or restore with ${bumpFlags(REVISION_STEP)}`,
     });
-    return revision;
+    return { revision, term };
   }
   log.log('info', 'bumping latest revision', {
     'latest-revision': revisionBefore,
     'bump-amount': bumpRevision,
     'new-latest-revision': revision,
+    'new-raft-term': term,
   });
   log.log('info', 'marking revision compacted', { revision: compactRevision });
   if (bump === undefined) {
@@ -56,5 +63,5 @@ export async function importFile(
       remedy: `if a restored cluster has served since the file was saved, restore with ${bumpFlags(2 * REVISION_STEP)}, and add a billion for each further one`,
     });
   }
-  return revision;
+  return { revision, term };
 }

@@ -1,7 +1,7 @@
 /** Makes a replayed state the data of a member of a new cluster. */
 import { existsSync } from 'node:fs';
 import type { Origin } from '../../../member/backup/index.js';
-import type { FirstStart } from '../../../member/lifecycle/index.js';
+import { type FirstStart, raisedTerm } from '../../../member/lifecycle/index.js';
 import { isRaisedTo, raiseRevision, writeAgreement, writeMembership } from '../../../store/formats/index.js';
 import type { DataDir } from '../../../store/storage/index.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
@@ -37,5 +37,5 @@ export async function installState(
   await new FileLocalState(folders.memberDir, start.metadata.clusterId).saveLineage({
     parent: { timeline, revision, flags },
   });
-  await installRestored(folders, databasePath, start);
+  await installRestored(folders, databasePath, start, newRevision > revision ? raisedTerm(newRevision) : 1);
 }

@@ -9,7 +9,7 @@ import { BoltFile } from '../../../store/bolt/index.js';
 import { readCluster } from '../../../store/formats/index.js';
 import type { ServerConfig } from '../../config/server-config.js';
 import { restoreFolder } from '../../data-dir/backup/folders.js';
-import { importFile } from '../../data-dir/backup/import-file.js';
+import { type ImportedFile, importFile } from '../../data-dir/backup/import-file.js';
 import { openDatabase } from '../../data-dir/database.js';
 import { installRestored } from '../../data-dir/restored-log.js';
 import { FileBoltSource } from '../../node/fs/bolt-source.js';
@@ -80,15 +80,15 @@ export async function installSnapshotFile(
     log,
   };
   const source = new FileBoltSource(path);
-  let revision: number;
+  let imported: ImportedFile;
   try {
     const file = new BoltFile(source);
     for (const _ of file.check());
     const backend = await openDatabase(databasePath, { mayPack: () => true });
-    revision = await importFile(file, backend, options).finally(() => backend.close());
+    imported = await importFile(file, backend, options).finally(() => backend.close());
   } finally {
     source.close();
   }
-  await installRestored(folders, databasePath, start);
-  return revision;
+  await installRestored(folders, databasePath, start, imported.term);
+  return imported.revision;
 }

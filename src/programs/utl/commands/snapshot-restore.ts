@@ -11,7 +11,7 @@ import { ConfigError } from '../../../host/config/config-error.js';
 import { parseInitialCluster } from '../../../host/config/endpoints.js';
 import { parseMemberUrls, UrlError } from '../../../host/config/urls.js';
 import { restoreFolder } from '../../../host/data-dir/backup/folders.js';
-import { importFile } from '../../../host/data-dir/backup/import-file.js';
+import { type ImportedFile, importFile } from '../../../host/data-dir/backup/import-file.js';
 import { type Database, openDatabase } from '../../../host/data-dir/database.js';
 import { installRestored } from '../../../host/data-dir/restored-log.js';
 import { systemClock } from '../../../host/node/clock.js';
@@ -142,15 +142,14 @@ async function restore(
   const walDir = flags.walDir === '' ? `${dataDir}/member/wal` : flags.walDir;
   const fields = { path, 'wal-dir': walDir, 'data-dir': dataDir };
   await restoreInto(dataDir, flags.walDir, log, async (folders) => {
-    const fill = async (file: BoltFile, backend: Database): Promise<void> => {
-      await importFile(file, backend, {
+    const fill = (file: BoltFile, backend: Database): Promise<ImportedFile> =>
+      importFile(file, backend, {
         folders,
         start,
         bump,
         bumpFlags: (amount) => `--bump-revision=${amount} --mark-compacted`,
         log,
       });
-    };
     log.log('info', 'restoring snapshot', fields);
     const source = openSnapshot(path, 'open');
     try {
@@ -214,17 +213,18 @@ async function fillDataDir(
   folders: DataDir,
   start: FirstStart,
   { progress }: LogSink,
-  fill: (backend: Database) => Promise<void>,
+  fill: (backend: Database) => Promise<ImportedFile>,
 ): Promise<void> {
   const backend = await openDatabase(join(restoreFolder(folders), 'db'), { mayPack: () => true });
+  let imported: ImportedFile;
   try {
-    await fill(backend);
+    imported = await fill(backend);
     // Read the data as the server will, so that a failure shows now rather than at startup.
     StoreBuilder.check(backend, countedStep(progress, 'checking the restored data'));
   } finally {
     await backend.close();
   }
-  await installRestored(folders, backend.path, start);
+  await installRestored(folders, backend.path, start, imported.term);
 }
 
 function noteMember(member: Member, { metadata }: FirstStart, log: LogSink): void {

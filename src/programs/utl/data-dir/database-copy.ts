@@ -13,12 +13,12 @@ import { writeSnapshotFile } from './write-snapshot.js';
 const ADVICE = '`quoinutl export FILE --data-dir DIR` creates a snapshot that includes the log';
 
 /** Writes the snapshot to `scratchPath`, and removes it after `use`. Throws CommandError. */
-export async function withSnapshotOfDatabase(
+export async function withSnapshotOfDatabase<T>(
   path: string,
   scratchPath: string,
   log: LogSink,
-  use: (file: BoltFile) => Promise<void>,
-): Promise<void> {
+  use: (file: BoltFile) => Promise<T>,
+): Promise<T> {
   let reader: LmdbFileReader | undefined;
   try {
     reader = new LmdbFileReader(path);
@@ -38,7 +38,7 @@ export async function withSnapshotOfDatabase(
   }
   const source = new FileBoltSource(scratchPath);
   try {
-    await use(new BoltFile(source));
+    return await use(new BoltFile(source));
   } finally {
     source.close();
     rmSync(scratchPath);

@@ -205,6 +205,17 @@ function readMarks(cursor: BoltCursor, marks: Map<string, number>): void {
   }
 }
 
+/** The term of the last entry that the file includes. Returns 0 if the file has none that a cluster can have reached, like those of etcd 3.4. */
+export function snapshotTerm(file: BoltFile): number {
+  for (const cursor = file.bucket(encodeUtf8('meta')); cursor?.next();) {
+    const { buf, keyStart, keyEnd, valueEnd } = cursor;
+    if (decodeUtf8(buf, keyStart, keyEnd) !== 'term' || valueEnd - keyEnd !== 8) continue;
+    const term = Number(new DataView(buf.buffer, buf.byteOffset).getBigUint64(keyEnd));
+    return term < 2 ** 52 ? term : 0;
+  }
+  return 0;
+}
+
 /** Writes the state as if one entry per new member had been applied, so that all members start from the same index. */
 export async function writeMembership(
   backend: Backend,

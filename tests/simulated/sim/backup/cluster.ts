@@ -1,7 +1,6 @@
 /** The machines of one history and its client. Each cluster has its own network, so copies can keep their addresses. */
 import type { BackupSettings } from '../../../../src/member/backup/index.js';
-import { firstStart } from '../../../../src/member/lifecycle/index.js';
-import { EMPTY_CONF_STATE, NOBODY } from '../../../../src/raft/index.js';
+import { firstStart, raisedTerm, restoredLogStart } from '../../../../src/member/lifecycle/index.js';
 import { CompactionRequest } from '../../../../src/rpc/wire/index.js';
 import { checkBackend } from '../../../../src/simulation/sim/check/check-backend.js';
 import {
@@ -165,14 +164,9 @@ export class BackupCluster {
       writeAgreement(tx, { clusterVersion: '', downgrade: { enabled: false, version: '' } });
     });
     await writeMembership(verified, { identity: metadata, members: founders });
-    const index = founders.length;
-    const confState = { ...EMPTY_CONF_STATE, voters: founders.map(({ id }) => id) };
     const disk = new MemoryDisk();
     const { walDir } = await openDataDir(disk, DATA_DIR);
-    const start = {
-      marker: { index, term: 1, confState },
-      hardState: { term: 1, vote: NOBODY, commit: index },
-    };
+    const start = restoredLogStart(founders, raisedTerm(seedling.newRevision));
     const options = { ...TINY_SEGMENTS, ...start, checksum: CRC32C, random: prng };
     await (await Wal.create(disk, walDir, { ...metadata, protocol: 'etcd' }, options)).close();
     return {
