@@ -1,7 +1,7 @@
 /** `lock`, `elect` and `lease keep-alive` keep their lease while the cluster allows, and fail when it is lost. */
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
-import { type Client, connect } from '../../../src/programs/exports/client.js';
+import { type Client, connect, type Lease } from '../../../src/programs/exports/client.js';
 import {
   ClusterProcess,
   eventually,
@@ -13,12 +13,20 @@ import { enableAuth } from '../backup/support.js';
 import { runAsEtcdctl, runQuoinctl } from './runners.js';
 import { Running } from './running.js';
 
-const TTL = 9;
+const TTL = 12;
 
 function start(t: TestContext, member: MemberProcess, ...args: string[]): Running {
   const running = new Running(member, ...args);
   t.after(() => running.stop('SIGKILL'));
   return running;
+}
+
+/** The test renews the lease until `lease keep-alive` does, which may take long to start. */
+async function handOver(t: TestContext, member: MemberProcess, lease: Lease, ...flags: string[]) {
+  const keeper = start(t, member, ...flags, 'lease', 'keep-alive', lease.id.toString(16));
+  await eventually(() => renewalsOf(keeper) > 0, { details: () => keeper.output });
+  lease.release();
+  return keeper;
 }
 
 async function launch(t: TestContext) {
@@ -28,12 +36,11 @@ async function launch(t: TestContext) {
 }
 
 const keysBelow = (client: Client, prefix: string) => client.prefix(prefix).list().toArray();
-const grant = async (client: Client, ttl: number) => (await client.rpc.lease.grant({ ttl })).id;
 const renewalsOf = ({ output }: Running): number => output.match(/keepalived/g)?.length ?? 0;
 
 /** Resolves when a lease that was granted just now, and that nobody renews, has expired. */
 async function outliveTtl(client: Client): Promise<void> {
-  const id = await grant(client, TTL + 1);
+  const { id } = await client.rpc.lease.grant({ ttl: TTL + 1 });
   await eventually(async () => (await client.rpc.lease.timeToLive({ id })).ttl < 0);
 }
 
@@ -60,9 +67,9 @@ describe('leases of quoinctl', { skip: skipWithoutServer('quoin'), concurrency: 
       const leader = start(t, local, ...flags, 'elect', 'e', 'me');
       await Promise.all([holder.says('l/'), leader.says('e/')]);
       const waiter = start(t, local, ...flags, 'lock', 'l', `--ttl=${TTL}`, 'echo', 'ran');
-      const id = await grant(client, TTL);
-      const keeper = start(t, local, ...flags, 'lease', 'keep-alive', id.toString(16));
-      await keeper.says('keepalived');
+      const lease = await client.lease(TTL);
+      const { id } = lease;
+      const keeper = await handOver(t, local, lease, ...flags);
       await eventually(async () => (await keysBelow(client, 'l/')).length === 2);
 
       await local[fault]();
@@ -90,30 +97,24 @@ describe('leases of quoinctl', { skip: skipWithoutServer('quoin'), concurrency: 
       const authority = await TestAuthority.make('authority');
       const { cert, key } = await authority.issue();
       const isSecure = kind === 'has no TLS';
-      const member = await MemberProcess.launch('quoin', {
+      const cluster = await ClusterProcess.launch('quoin', {
+        size: 2,
         flags: [
           `--advertise-client-urls=${stranger.clientUrl}`,
           ...(isSecure ? [`--cert-file=${cert}`, `--key-file=${key}`] : []),
         ],
         ...(isSecure && { tls: { clients: { ca: authority.ca } } }),
       });
-      t.after(() => member.kill9());
+      t.after(() => cluster.stop());
+      const member = cluster.members[0]!;
       await using client = connect({
         endpoints: member.clientUrl,
         ...(isSecure && { tls: { caFile: authority.ca } }),
       });
       await using foreign = connect(stranger.endpoint);
-      await foreign.rpc.lease.grant({ id: 7n, ttl: 600 });
-      await client.rpc.lease.grant({ id: 7n, ttl: TTL });
-      const keeper = start(
-        t,
-        member,
-        ...(isSecure ? [`--cacert=${authority.ca}`] : []),
-        'lease',
-        'keep-alive',
-        '7',
-      );
-      await keeper.says('keepalived');
+      const lease = await client.lease(TTL);
+      await foreign.rpc.lease.grant({ id: lease.id, ttl: 600 });
+      const keeper = await handOver(t, member, lease, ...(isSecure ? [`--cacert=${authority.ca}`] : []));
       await member.kill9();
       await eventually(() => /TTL\(600\)|Error/.test(keeper.output));
       assert.match(keeper.output, /Error: no member has renewed the lease/);
@@ -127,9 +128,7 @@ describe('leases of quoinctl', { skip: skipWithoutServer('quoin'), concurrency: 
   test('lease keep-alive outlasts an outage that is longer than --command-timeout', async (t) => {
     const member = await launch(t);
     await using client = connect(member.endpoint);
-    const id = (await grant(client, 21)).toString(16);
-    const keeper = start(t, member, '--command-timeout=1s', 'lease', 'keep-alive', id);
-    await keeper.says('keepalived');
+    const keeper = await handOver(t, member, await client.lease(30), '--command-timeout=2s');
     await member.kill9();
     await keeper.says('Trying again');
     const before = renewalsOf(keeper);

@@ -51,7 +51,8 @@ export class Fallback {
     const { header, members } = await this.#rpc.cluster.memberList({}, { requireLeader: false });
     this.#clusterId ??= header?.clusterId;
     if (own.isClosed || header === undefined || header.clusterId !== this.#clusterId) return;
-    const others = endpointsToFollow(own, members).filter(({ name }) =>
+    const peers = members.filter(({ id }) => id !== header.memberId);
+    const others = endpointsToFollow(own, peers).filter(({ name }) =>
       own.named.every((named) => named.name !== name),
     );
     if (this.members === undefined) {
