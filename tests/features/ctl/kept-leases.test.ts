@@ -44,7 +44,7 @@ async function outliveTtl(client: Client): Promise<void> {
   await eventually(async () => (await client.rpc.lease.timeToLive({ id })).ttl < 0);
 }
 
-describe('leases of quoinctl', { skip: skipWithoutServer('quoin'), concurrency: 2 }, () => {
+describe('leases of quoinctl', { skip: skipWithoutServer('quoin') }, () => {
   for (const fault of ['kill9', 'pause'] as const) {
     test(`the other members renew and release, with TLS and a password: ${fault}`, async (t) => {
       const authority = await TestAuthority.make('authority');
