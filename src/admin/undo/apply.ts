@@ -18,6 +18,8 @@ export interface ApplyOptions {
 interface Progress {
   /** The number of changes that were made, or that someone else had made already. */
   applied: number;
+  /** The number of deletions among them. */
+  deleted: number;
   /** The cluster's revision after the last of them. */
   revision: number;
   /** The revision of each transaction. Other clients may have written between them. */
@@ -45,6 +47,7 @@ export async function applyUndo(
 ): Promise<UndoResult> {
   const progress: Progress = {
     applied: 0,
+    deleted: 0,
     revision: plan.currentRevision,
     revisions: [],
     changed: [],
@@ -77,7 +80,7 @@ async function commit(
   for (let unexplained = 0; changes.length > 0;) {
     const result = await commitWrites(client, changes.map(writeOf));
     if (result.outcome === 'done') {
-      progress.applied += changes.length;
+      countMade(changes, progress);
       progress.revision = result.revision;
       progress.revisions.push(progress.revision);
       return undefined;
@@ -99,10 +102,15 @@ async function commit(
     unexplained = rest.length === changes.length ? unexplained + 1 : 0;
     if (unexplained === UNEXPLAINED_FAILURES_MAX) return [];
     progress.changed.push(...changed);
-    progress.applied += inState('made').length;
+    countMade(inState('made'), progress);
     changes = rest;
   }
   return undefined;
+}
+
+function countMade(changes: readonly UndoChange[], progress: Progress): void {
+  progress.applied += changes.length;
+  progress.deleted += changes.filter(({ kind }) => kind === 'delete').length;
 }
 
 function writeOf({ key, current, past, isLeaseGone }: UndoChange): Write {

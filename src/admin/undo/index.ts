@@ -7,10 +7,13 @@
  *     // Show plan.changes, plan.skipped and plan.transactions.length, and ask.
  *     const result = await applyUndo(rpc, plan);
  *
- * `planRevert` undoes only the given revisions. Its preview must also show `plan.changedSince`.
+ * `planRevert` undoes only the given revisions. Its preview must also show `plan.changedSince`. Every preview must
+ * show what `findLeftOut` finds.
  */
 export { type ApplyOptions, applyUndo, type UndoResult } from './apply.js';
 export { type HistoryClient, type KeyChange, type StoredHistory, storedHistory } from './history.js';
+export { findLeftOut, type LeftOut, type Revisions, revisionsText, spansOf, spanText } from './left-out.js';
+export { CHECK_TIMEOUT_MS } from './limits.js';
 export { isCompacted, type KeyRange, type Past, storedPast, type UndoClient } from './past.js';
 export {
   dropsLease,

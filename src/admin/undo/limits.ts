@@ -23,3 +23,13 @@ export const PLAN_TRIES = 3;
 
 /** Times in a row that a transaction may fail although none of its keys is found changed afterwards. */
 export const UNEXPLAINED_FAILURES_MAX = 3;
+
+/** The search for what an undo leaves out reads the history of all keys, so it ends after this many revisions, or this time. */
+export const CHECKED_REVISIONS_MAX = 10_000;
+export const CHECK_TIMEOUT_MS = 10_000;
+
+/** The left-out keys that are known by name. The inspection service lists no more for one revision. */
+export const LEFT_OUT_KEYS_MAX = 1000;
+
+/** A rename is taken to have ended if this many revisions do not continue it. */
+export const RENAME_GAP_REVISIONS = 200;

@@ -1,14 +1,22 @@
 /** `undo`: brings keys back to an earlier state in the running cluster, after showing what it would change. */
 
-import { applyUndo, planRevert, planUndo, UndoError } from '../../../admin/undo/index.js';
+import {
+  applyUndo,
+  CHECK_TIMEOUT_MS,
+  findLeftOut,
+  planRevert,
+  planUndo,
+  UndoError,
+} from '../../../admin/undo/index.js';
 import { systemClock } from '../../../host/node/clock.js';
 import { ARCHIVE_FLAGS, TARGET_FLAGS } from '../../tool/archive-flags.js';
 import { CommandError } from '../../tool/command-error.js';
 import { StepProgress } from '../../tool/step-progress.js';
 import { type Command, option } from '../command.js';
+import { openInspector } from '../inspection.js';
 import { allKeysFlag } from '../key-range.js';
 import { type Sources, withPast } from '../undo/pasts.js';
-import { type DatedPlan, preview, report } from '../undo/report.js';
+import { type DatedPlan, noteLeftOut, preview, report } from '../undo/report.js';
 import { requestOf, type UndoRequest } from '../undo/request.js';
 
 export const undo: Command = {
@@ -58,7 +66,12 @@ export const undo: Command = {
       )
       .finally(() => progress.clear());
     preview(call, request, plan);
-    if (plan.changes.length === 0 || call.is('dry-run')) return;
+    if (plan.changes.length === 0) return;
+    const { range, goal } = request;
+    const undone = goal.kind === 'span' ? goal : { first: plan.pastRevision + 1, last: plan.currentRevision };
+    const signal = AbortSignal.timeout(CHECK_TIMEOUT_MS);
+    noteLeftOut(call, request, await findLeftOut(await openInspector(call), range, undone, { signal }));
+    if (call.is('dry-run')) return;
     if (!call.is('yes')) {
       call.terminal.note('Make these changes? [y/N]');
       if (!/^\s*y(es)?\s*$/i.test((await call.terminal.readLine()) ?? '')) {

@@ -2,7 +2,11 @@
 
 import {
   dropsLease,
+  type LeftOut,
   type RevertPlan,
+  revisionsText,
+  spansOf,
+  spanText,
   type UndoChange,
   type UndoPlan,
   type UndoResult,
@@ -12,9 +16,10 @@ import { CommandError } from '../../tool/command-error.js';
 import { mayHaveBeenWritten, splitNote } from '../batch-reports.js';
 import type { Call } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
+import { isAllKeys } from '../key-range.js';
 import { shownBytes, shownChange } from '../print/shown-bytes.js';
 import type { StateTime } from './pasts.js';
-import { spanText, type UndoRequest } from './request.js';
+import type { UndoRequest } from './request.js';
 
 /** Without `--dry-run`, the preview lists only this many keys. */
 const PREVIEW_KEYS = 50;
@@ -93,6 +98,43 @@ export function preview(call: Call, request: UndoRequest, plan: DatedPlan): void
   }
 }
 
+/** Says what the undo leaves out of the revisions that it takes back. */
+export function noteLeftOut(call: Call, { goal, range }: UndoRequest, found: LeftOut): void {
+  const { revisions, count, changes, sameRename } = found;
+  const note = (text: string): void => call.terminal.note(text);
+  const named = (list: readonly number[]): string =>
+    `revision${list.length === 1 ? '' : 's'} ${revisionsText(list)}`;
+  const wayOn =
+    goal.kind === 'span'
+      ? `To undo all of it, run \`undo --revision ${spanText(goal)}\` without a key.`
+      : '`undo --revision N` without a key undoes a whole revision.';
+  if (count > 0) {
+    note(
+      `Warning: this undoes only a part of ${named(revisions)}. ` +
+        `It leaves out ${count} change${count === 1 ? '' : 's'} to other keys:`,
+    );
+    const shown = call.is('dry-run') ? changes : changes.slice(0, PREVIEW_KEYS);
+    for (const { key, revision, isDelete } of shown)
+      note(`  ${shownBytes(key)} was ${isDelete ? 'deleted' : 'written'} at revision ${revision}`);
+    if (shown.length < count) note(`  ... and ${count - shown.length} more`);
+    note(wayOn);
+  }
+  if (sameRename.length > 0) {
+    note(
+      `Warning: the same rename also moved keys in ${named(sameRename)}, which this leaves out. ` +
+        'Undo each with --revision.',
+    );
+  }
+  if (isAllKeys(range)) return;
+  if (found.isRestricted) {
+    note('You may not read all keys. If the same transactions changed such keys, those are left out.');
+  } else if (!found.isComplete) {
+    note(
+      `Not all of the history could be checked. If the same transactions changed other keys, those are left out. ${wayOn}`,
+    );
+  }
+}
+
 /** Throws CommandError unless the undo is done. */
 export function report(call: Call, request: UndoRequest, plan: UndoPlan, result: UndoResult): void {
   for (const key of result.changed) call.say(`skip ${shownBytes(key)}: it changed after the preview`);
@@ -135,12 +177,7 @@ export function report(call: Call, request: UndoRequest, plan: UndoPlan, result:
 
 /** Names only the undo's own revisions. */
 function wayBackOf(revisions: readonly number[]): string {
-  const spans: { first: number; last: number }[] = [];
-  for (const revision of revisions) {
-    const span = spans.at(-1);
-    if (span?.last === revision - 1) span.last = revision;
-    else spans.push({ first: revision, last: revision });
-  }
+  const spans = spansOf(revisions);
   if (spans.length === 0) return 'Nothing was left to change.';
   return `To take it back, undo with ${spans.map((span) => `--revision ${spanText(span)}`).join(', then with ')}.`;
 }

@@ -68,7 +68,3 @@ function goalOf(call: Call): PastTarget | RevisionSpan {
   }
   return { kind: 'span', first, last };
 }
-
-export function spanText({ first, last }: Pick<RevisionSpan, 'first' | 'last'>): string {
-  return first === last ? `${first}` : `${first}-${last}`;
-}
