@@ -47,7 +47,7 @@ step_lab() {
   QUOIN_LAB_RUNS=15 npm test -- --all tests/features/lab/
 }
 
-step_console() { test_console by-hand screens security write-dialogs; }
+step_console() { test_console by-hand screens security surprises write-dialogs; }
 
 # In the second run the log is cut all the time, so that a start rests on the backend alone.
 step_kill9() {

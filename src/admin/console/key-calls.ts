@@ -1,12 +1,13 @@
 /** The calls that read keys and their history. */
-import { decodeLossless } from '../../base/stdx/index.js';
+import { decodeLossless, EMPTY_BYTES } from '../../base/stdx/index.js';
+import { rangeOfPrefix } from '../../clients/client/index.js';
 import type { Child, KeyValue } from '../../rpc/wire/index.js';
 import { dropsLease, planUndo, storedPast } from '../undo/index.js';
 import type { Context, Handlers } from './context.js';
 import { ConsoleError } from './failure.js';
 import { CHANGES_WITH_VALUES, PREVIEW_BYTES, UNDO_BYTES_MAX } from './limits.js';
 import type { ChildRow, Entry, Shown } from './protocol.js';
-import { planOneRevision } from './revert-plan.js';
+import { planOneRevision, previewLeftOut } from './revert-plan.js';
 
 const CHANGED_SINCE_SHOWN = 5;
 const LEASE_TIMEOUT_MS = 1000;
@@ -96,11 +97,18 @@ export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo' | 'f
       goneLeases: request.is('detach') ? 'detach' : 'skip',
       bytesMax: UNDO_BYTES_MAX,
     } as const;
+    const first = request.count('revision') + 1;
+    const reverted = request.is('isNarrowed') ? request.scope() : rangeOfPrefix(EMPTY_BYTES);
     const revert = request.is('isOneRevision')
-      ? await planOneRevision(context, rpc, request.scope(), request.count('revision') + 1, limits)
+      ? await planOneRevision(context, rpc, reverted, first, limits)
       : undefined;
     const plan =
       revert ?? (await planUndo(rpc, request.scope(), storedPast(rpc, request.count('revision')), limits));
+    const undone = { first, last: revert === undefined ? plan.currentRevision : first };
+    const leftOut =
+      revert !== undefined || plan.changes.length > 0
+        ? await previewLeftOut(context, request.scope(), undone)
+        : undefined;
     // A plan that the page has abandoned must not take the room of one that a page shows.
     if (context.options.signal?.aborted) throw new ConsoleError('other', 'the preview was cancelled');
     const id = planned.add(plan, workspace);
@@ -126,6 +134,7 @@ export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo' | 'f
         keys: plan.changedSince.slice(0, CHANGED_SINCE_SHOWN).map(({ key }) => decodeLossless(key)),
       },
       mayMissDeletions: revert?.mayMissDeletions === true,
+      leftOut,
     };
   },
 

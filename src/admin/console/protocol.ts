@@ -51,7 +51,14 @@ export interface Calls extends AdminCalls, TransferCalls {
   valueAt: [{ key: string; revision: number; reveal: boolean }, Shown];
   /** With `isOneRevision`, only the revision that follows `revision` is undone. */
   planUndo: [
-    Scope & { revision: number; detach: boolean; isOneRevision?: boolean; limit: number },
+    /** With `isOneRevision`, all keys of the following revision are planned, unless `isNarrowed` keeps it to the scope. */
+    Scope & {
+      revision: number;
+      detach: boolean;
+      isOneRevision?: boolean;
+      isNarrowed?: boolean;
+      limit: number;
+    },
     UndoPreview,
   ];
   usage: [{ prefix: string; separator: string; isFirst: boolean; limit: number }, UsageSoFar];
@@ -80,6 +87,8 @@ export type ResponseOf<Name extends keyof Calls> = Calls[Name][1];
 export interface UndoOutcome {
   readonly outcome: 'done' | 'conflict' | 'stopped' | 'expired' | 'failed';
   readonly applied: number;
+  /** The number of deletions among the applied changes. */
+  readonly deleted: number;
   /** The keys that changed after the preview, and so were skipped or caused the conflict. Only the first are named. */
   readonly changed: { readonly count: number; readonly keys: readonly string[] };
   readonly failure?: Failure;
@@ -380,6 +389,20 @@ export interface UndoPreview {
   /** The keys that an undo of one revision leaves alone, with the first few of them. */
   readonly changedSince: { readonly count: number; readonly keys: readonly string[] };
   readonly mayMissDeletions: boolean;
+  readonly leftOut?: LeftOutPreview | undefined;
+}
+
+/** What the undone revisions did outside the scope; see `LeftOut`. Lists of revisions have the form `4, 7-9`. */
+export interface LeftOutPreview {
+  readonly revisions: string;
+  readonly onlyRevision?: number | undefined;
+  readonly count: number;
+  readonly deletes: number;
+  /** The first few. */
+  readonly keys: readonly string[];
+  readonly sameRename: string;
+  readonly isRestricted: boolean;
+  readonly isComplete: boolean;
 }
 
 export interface UsageSoFar {

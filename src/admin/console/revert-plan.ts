@@ -1,19 +1,28 @@
-/** Plans to undo one revision alone. It finds the keys through History, so it reads no others and needs no watch. */
+/**
+ * Plans to undo one revision alone, and finds what an undo leaves out. It finds the keys through History, so it reads no
+ * others and needs no watch.
+ */
 
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
+import { decodeLossless, EMPTY_BYTES } from '../../base/stdx/index.js';
 import { type KeyRange, rangeOfPrefix } from '../../clients/client/index.js';
 import {
+  CHECK_TIMEOUT_MS,
+  findLeftOut,
   planRevertOf,
   type RevertPlan,
+  type Revisions,
+  revisionsText,
   storedPast,
   type UndoClient,
   type UndoOptions,
 } from '../undo/index.js';
 import type { Context } from './context.js';
 import { ConsoleError } from './failure.js';
+import type { LeftOutPreview } from './protocol.js';
 
 /** The search for later deletions ends after this many pages, and the preview then says so. */
 const LATER_PAGES_MAX = 20;
+const LEFT_OUT_SHOWN = 5;
 
 export async function planOneRevision(
   { inspector, options }: Context,
@@ -44,4 +53,26 @@ export async function planOneRevision(
   };
   const mistake = { before: storedPast(rpc, revision - 1), after: storedPast(rpc, revision) };
   return planRevertOf(rpc, ranges, mistake, undoOptions, findDeleted);
+}
+
+export async function previewLeftOut(
+  { inspector, options }: Context,
+  scope: KeyRange,
+  undone: Revisions,
+): Promise<LeftOutPreview> {
+  const signal = AbortSignal.any([
+    AbortSignal.timeout(CHECK_TIMEOUT_MS),
+    ...(options.signal ? [options.signal] : []),
+  ]);
+  const { revisions, changes, sameRename, ...facts } = await findLeftOut(inspector, scope, undone, {
+    ...options,
+    signal,
+  });
+  return {
+    ...facts,
+    revisions: revisionsText(revisions),
+    onlyRevision: revisions.length === 1 ? revisions[0] : undefined,
+    keys: changes.slice(0, LEFT_OUT_SHOWN).map(({ key }) => decodeLossless(key)),
+    sameRename: revisionsText(sameRename),
+  };
 }

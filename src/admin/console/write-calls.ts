@@ -32,7 +32,7 @@ function reach({ source }: Context, member: MemberFacts | undefined): CallOption
 function outcomeOf(result: UndoResult): UndoOutcome {
   const all = result.outcome === 'conflict' ? result.keys : result.changed;
   const keys = all.slice(0, CONFLICTS_SHOWN).map((key) => decodeLossless(key));
-  const progress = { applied: result.applied, changed: { count: all.length, keys } };
+  const progress = { applied: result.applied, deleted: result.deleted, changed: { count: all.length, keys } };
   if (result.outcome !== 'failed') return { outcome: result.outcome, ...progress };
   if (result.error === STOPPED) return { outcome: 'stopped', ...progress };
   const failure = failureOf(result.error);
@@ -45,7 +45,8 @@ export const WRITE_CALLS: Handlers<
 > = {
   async applyUndo({ rpc, planned, workspace, audit }, request) {
     const current = planned.find(request.text('id'), workspace);
-    if (current === undefined) return { outcome: 'expired', applied: 0, changed: { count: 0, keys: [] } };
+    if (current === undefined)
+      return { outcome: 'expired', applied: 0, deleted: 0, changed: { count: 0, keys: [] } };
     if (current.isRunning) throw new ConsoleError('other', 'this restore is running already');
     current.isRunning = true;
     const { changes, pastRevision } = current.plan;

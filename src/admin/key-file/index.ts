@@ -5,7 +5,7 @@
  * cluster accepts.
  */
 export { BATCH_ITEMS_DEFAULT, batchesOf, isSizeRefusal, sendInParts } from './batches.js';
-export { relocate, sharedPrefixOf } from './prefixes.js';
+export { type Prefixes, proposedPrefixes, relocate, sharedPrefixOf, slashProblemOf } from './prefixes.js';
 export { FILE_PROBLEMS, type FileProblem, hasPosition, KeyFileError } from './problems.js';
 export { type KeyFile, readKeyFile, streamKeyFile } from './read.js';
 export { FILE_FORMATS, type FileEntry, type FileFormat, KeyFileWriter } from './write.js';

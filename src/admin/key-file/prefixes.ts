@@ -21,3 +21,35 @@ export function relocate(entries: readonly FileEntry[], from: string, to: string
   if (to === '' && entries.some(({ key }) => key === from)) return { problem: 'empty', key: from };
   return { entries: entries.map((entry) => ({ ...entry, key: to + entry.key.slice(from.length) })) };
 }
+
+/** The prefix that the keys have in a file, and the one that replaces it. */
+export interface Prefixes {
+  readonly from: string;
+  readonly to: string;
+}
+
+/**
+ * Keys from elsewhere go below `target`. If the file does not say which prefix was exported, as little as possible is
+ * replaced, because the deepest folder that the keys share depends on which keys happened to exist.
+ */
+export function proposedPrefixes(
+  entries: readonly FileEntry[],
+  exported: string | undefined,
+  target: string,
+): Prefixes {
+  const shared = exported ?? sharedPrefixOf(entries);
+  if (shared.startsWith(target) || target.startsWith(shared)) return { from: shared, to: shared };
+  if (exported !== undefined) return { from: exported, to: target };
+  let end = 0;
+  do end = shared.indexOf('/', end) + 1;
+  while (end === 1 ? shared.length > 1 : target.startsWith(shared.slice(0, end)));
+  return { from: shared.slice(0, end), to: target };
+}
+
+/** Whether replacing the prefix of `key` joins two parts of its name, or puts two slashes between them. */
+export function slashProblemOf(key: string, from: string, to: string): 'missing' | 'doubled' | undefined {
+  const rest = key.slice(from.length);
+  if (rest.startsWith('/')) return to.endsWith('/') && !from.endsWith('/') ? 'doubled' : undefined;
+  const isParted = (prefix: string): boolean => prefix === '' || prefix.endsWith('/');
+  return isParted(from) && !isParted(to) ? 'missing' : undefined;
+}

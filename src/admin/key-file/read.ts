@@ -11,6 +11,8 @@ export interface KeyFile {
   readonly omitsLeases: boolean;
   /** True if the result was cut by `--limit`. */
   readonly isPartial: boolean;
+  /** The prefix that was exported, if the file names one that its keys have. */
+  readonly prefix?: string;
 }
 
 type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
@@ -102,8 +104,11 @@ class Reader {
     const { entries, root } = this.#read(piece);
     const [isText, more] = [root.fields.has('keys'), root.fields.get('more')];
     if (!isText && !this.#hasValue) throw new KeyFileError('keys-only', this.#first!.entry);
+    const prefix = root.fields.get('prefix');
+    const hasPrefix = prefix?.kind === 'string' && entries.every(({ key }) => key.startsWith(prefix.text));
     return {
       entries,
+      ...(hasPrefix && { prefix: prefix.text }),
       omitsLeases: !isText && !this.#first!.isResult && !this.#hasLease,
       isPartial: more?.kind === 'literal' && more.text === 'true',
     };

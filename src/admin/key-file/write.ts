@@ -40,17 +40,20 @@ export class KeyFileWriter {
   /** The number of keys so far. */
   keys = 0;
   readonly #format: FileFormat;
+  readonly #prefixField: string;
   #hasBegun = false;
 
-  constructor(format: FileFormat) {
+  /** With `prefix`, the file says which prefix was exported, so that an import can propose to replace that one. */
+  constructor(format: FileFormat, prefix?: string) {
     this.#format = format;
+    this.#prefixField = prefix === undefined || BINARY.test(prefix) ? '' : `${textField('prefix', prefix)}, `;
   }
 
   page(revision: number, entries: readonly FileEntry[]): string {
     const head =
       this.#format === 'text'
-        ? `{"revision": ${revision}, "keys": [`
-        : `{"header":{"revision":${revision}},"kvs":[`;
+        ? `{"revision": ${revision}, ${this.#prefixField}"keys": [`
+        : `{"header":{"revision":${revision}},${this.#prefixField}"kvs":[`;
     const lines = entries.map((entry) => `${this.keys++ === 0 ? '' : ','}\n${lineOf(this.#format, entry)}`);
     const piece = (this.#hasBegun ? '' : head) + lines.join('');
     this.#hasBegun = true;

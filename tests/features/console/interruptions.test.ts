@@ -189,7 +189,7 @@ describe('interruptions', { skip: skipWithoutBrowser }, () => {
       await route.continue();
     });
     await press(sheet, 'Restore');
-    await sees(sheet, 'You lack read and write permission for /app/. Keys restored: 128.');
+    await sees(sheet, 'You lack read and write permission for /app/. Restored 128 keys.');
     await sees(sheet, '72 to create');
   });
 });

@@ -91,6 +91,26 @@ describe('sessions', { skip: skipWithoutBrowser }, () => {
     await sees(await browser.openTab(page), 'ann');
   });
 
+  test("a logout in another tab leaves neither a draft nor its key's address", async (t) => {
+    const { origin } = await launch(t);
+    const page = await open(t, origin);
+    await logIn(page, 'bob', 'b');
+    const other = await browser.openTab(page);
+    await visit(page, '#/keys?key=/app/a');
+    await press(page, 'Edit');
+    await page.locator('.cm-content[contenteditable=true]').fill('unsaved');
+    await page.waitForFunction('JSON.stringify(sessionStorage).includes("unsaved")');
+    await press(other, 'Log out');
+    await sees(page, 'You have logged out in every tab of this browser.');
+    assert.doesNotMatch(
+      await page.evaluate<string>('JSON.stringify(sessionStorage) + location.hash'),
+      /\/app\/a/,
+    );
+    await logIn(page, 'ann', 'a');
+    await press(page, 'Log out');
+    await sees(page, 'Log in');
+  });
+
   test('a logout in another tab ends a rename, which says how far it got', async (t) => {
     const { origin, client } = await launch(t);
     await Promise.all(Array.from({ length: 100 }, (_, i) => client.put(`/app/old/${i}`, '')));

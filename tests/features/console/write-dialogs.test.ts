@@ -179,7 +179,7 @@ for (const program of ['quoin', 'etcd'] as const) {
         press(sheet(), 'Stop'),
       ]);
       release();
-      await sees(sheet(), 'Stopped. Keys restored: 128.');
+      await sees(sheet(), 'Stopped. Restored 128 keys.');
       await sees(sheet(), 'This takes 2 transactions');
       assert.equal((await client.rpc.kv.range(rangeOf('/many'))).count, 128);
       await press(sheet(), 'Restore');

@@ -5,6 +5,7 @@ import { createMemo, createSignal, Show, untrack } from 'solid-js';
 import type { Scope, UndoPreview } from '../../../src/admin/console/protocol.js';
 import { Consent } from '../keys/long-work.js';
 import { createLimit } from '../parts/more.js';
+import { NumberInput } from '../parts/NumberInput.js';
 import { Confirm, openSheet } from '../parts/sheet.js';
 import { commandLine, Problem } from '../parts/small.js';
 import { CallError, call, sleep } from '../shell/api.js';
@@ -14,6 +15,7 @@ import { lackingRight, mayChange } from '../shell/rights.js';
 import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { CHANGES_SHOWN, ChangeList } from './ChangeList.js';
+import { LeftOut } from './LeftOut.js';
 import { restoreWork } from './restore-work.js';
 
 /** A plan reads every key, so it begins only when the typing pauses for this long. */
@@ -39,13 +41,19 @@ export function RestorePrefixButton(props: {
 interface RestoreProps {
   readonly scope: Scope;
   readonly revision: number;
-  /** Undoes only the revision that follows `revision`. */
+  /** Undoes only the revision that follows `revision`, with its keys outside the scope. */
   readonly isOneRevision?: boolean;
 }
 
 /** What the user has asked for, and the server's plan for it. */
 function createPlan({ scope, revision, isOneRevision = false }: RestoreProps) {
-  const [goal, setGoal] = createSignal({ ...scope, revision, isOneRevision, detach: false });
+  const [goal, setGoal] = createSignal({
+    ...scope,
+    revision,
+    isOneRevision,
+    isNarrowed: false,
+    detach: false,
+  });
   const [limit, raise] = createLimit(CHANGES_SHOWN);
   const isValid = () => Number.isSafeInteger(goal().revision) && goal().revision >= 1;
   const [attempt, setAttempt] = createSignal(0);
@@ -68,7 +76,15 @@ function createPlan({ scope, revision, isOneRevision = false }: RestoreProps) {
 
 export function Restore(props: RestoreProps): JSX.Element {
   const { goal, change, isValid, plan, renew, showMore } = createPlan(props);
-  const [confirmedPlan, setConfirmedPlan] = createSignal<string>();
+  const isWhole = () => goal().isOneRevision && !goal().isNarrowed;
+  const outside = () => plan.value()?.leftOut;
+  const leases = consentTo(plan.value, ({ leasesDropped }) => leasesDropped > 0);
+  // This is what undoing half of a rename looks like.
+  const loss = consentTo(
+    plan.value,
+    ({ counts }) => !isWhole() && counts.delete > 0 && Boolean(outside()?.deletes),
+  );
+  const hasKeysOutside = () => isWhole() && !(outside()?.count === 0 && outside()?.isComplete);
   const total = () => Object.values(plan.value()?.counts ?? {}).reduce((sum, each) => sum + each, 0);
   const name = () => safe(goal().key) || t('range.all');
   const work = restoreWork(renew);
@@ -80,11 +96,11 @@ export function Restore(props: RestoreProps): JSX.Element {
           ? t('revert.title', { revision: count(props.revision + 1) })
           : t('undo.title', { key: name(), revision: isValid() ? count(goal().revision) : '…' })
       }
-      command={isValid() ? undoCommand(goal(), work.skipsChanged()) : undefined}
+      command={isValid() ? undoCommand(goal(), work.skipsChanged(), hasKeysOutside()) : undefined}
       obstacle={lackingRight(plan.value()?.changes.map(({ key }) => key) ?? [])}
       button={t('undo.run')}
       isDangerous={Boolean(plan.value()?.counts.delete)}
-      isReady={total() > 0 && (plan.value()!.leasesDropped === 0 || confirmedPlan() === plan.value()!.id)}
+      isReady={total() > 0 && leases.allows() && loss.allows()}
       needs={needs()}
       run={() => work.run(plan.value()!, total(), needs())}
     >
@@ -104,6 +120,13 @@ export function Restore(props: RestoreProps): JSX.Element {
       <Show when={plan.value()} fallback={<p class="quiet">{withoutPlan(plan.failure())}</p>}>
         {(preview) => <Summary plan={preview()} total={total()} />}
       </Show>
+      <Outside
+        goal={goal()}
+        name={name()}
+        found={outside()}
+        onNarrow={(isNarrowed) => change({ isNarrowed })}
+      />
+      <loss.View text={t('outside.loses')} />
       <Show when={goal().detach || plan.value()?.leasesGone}>
         <Consent
           text={t('undo.leases', { keys: keyCount(plan.value()?.leasesGone ?? 0) })}
@@ -111,15 +134,7 @@ export function Restore(props: RestoreProps): JSX.Element {
           onChange={(detach) => change({ detach })}
         />
       </Show>
-      <Show when={plan.value()?.leasesDropped}>
-        {(n) => (
-          <Consent
-            text={t('undo.drops-leases', { n: count(n()) })}
-            isGiven={confirmedPlan() === plan.value()?.id}
-            onChange={(isGiven) => setConfirmedPlan(isGiven ? plan.value()?.id : undefined)}
-          />
-        )}
-      </Show>
+      <leases.View text={t('undo.drops-leases', { n: count(plan.value()?.leasesDropped ?? 0) })} />
       <Show when={plan.value()}>
         {(preview) => <ChangeList changes={preview().changes} total={total()} onMore={showMore} />}
       </Show>
@@ -127,19 +142,71 @@ export function Restore(props: RestoreProps): JSX.Element {
   );
 }
 
+/** What the undone revisions did to other keys, and the choice between the whole revision and the part in the scope. */
+function Outside(props: {
+  readonly goal: Scope & { readonly isOneRevision: boolean; readonly isNarrowed: boolean };
+  readonly name: string;
+  readonly found: UndoPreview['leftOut'];
+  readonly onNarrow: (isNarrowed: boolean) => void;
+}): JSX.Element {
+  const isWhole = () => props.goal.isOneRevision && !props.goal.isNarrowed;
+  const undoWhole = (revision: number): void => {
+    const scope = { key: props.goal.key, isPrefix: props.goal.isPrefix };
+    openSheet(Restore.bind(undefined, { scope, revision: revision - 1, isOneRevision: true }));
+  };
+  return (
+    <>
+      <Show when={props.found}>
+        {(found) => (
+          <LeftOut
+            found={found()}
+            name={props.name}
+            isWhole={isWhole()}
+            onUndoWhole={props.goal.isOneRevision ? undefined : undoWhole}
+          />
+        )}
+      </Show>
+      <Show when={props.goal.isNarrowed || (isWhole() && props.found?.count)}>
+        <Consent
+          text={t('outside.narrow', { key: props.name })}
+          isGiven={props.goal.isNarrowed}
+          onChange={props.onNarrow}
+        />
+      </Show>
+    </>
+  );
+}
+
+/** A box that must be ticked for a plan that needs it. The tick holds for that plan only. */
+function consentTo(plan: () => UndoPreview | undefined, isNeededBy: (plan: UndoPreview) => boolean) {
+  const [confirmed, setConfirmed] = createSignal<string>();
+  const isNeeded = () => plan() !== undefined && isNeededBy(plan()!);
+  const isGiven = () => confirmed() === plan()?.id;
+  const View = (props: { readonly text: string }): JSX.Element => (
+    <Show when={isNeeded()}>
+      <Consent
+        text={props.text}
+        isGiven={isGiven()}
+        onChange={(is) => setConfirmed(is ? plan()?.id : undefined)}
+      />
+    </Show>
+  );
+  return { View, allows: () => !isNeeded() || isGiven() };
+}
+
 function undoCommand(
   goal: Scope & { revision: number; isOneRevision: boolean; detach: boolean },
   skipsChanged: boolean,
+  isAllKeys: boolean,
 ): string {
   const { key, isPrefix, detach } = goal;
   const to = goal.isOneRevision
     ? `--revision=${goal.revision + 1} --skip-changed`
     : `--to-revision=${goal.revision}${skipsChanged ? ' --skip-changed' : ''}`;
-  return commandLine(
-    'undo',
-    [key],
-    `${isPrefix ? '--prefix ' : ''}${to}${detach ? ' --gone-leases=detach' : ''}`,
-  );
+  const flags = `${to}${detach ? ' --gone-leases=detach' : ''}`;
+  return isAllKeys
+    ? commandLine('undo', [], flags)
+    : commandLine('undo', [key], `${isPrefix ? '--prefix ' : ''}${flags}`);
 }
 
 function withoutPlan(failure: CallError | undefined): string {
@@ -156,9 +223,6 @@ function GoalFields(props: {
   // The memo keeps the cluster's changes from setting a field again while the user types in it.
   const oldest = createMemo(() => Math.max(1, cluster().compactRevision));
   const newest = Math.max(...untrack(() => [cluster().revision, props.revision]));
-  const onRevision = (event: { currentTarget: HTMLInputElement }) =>
-    props.onInput({ revision: event.currentTarget.valueAsNumber });
-  const revision = () => (Number.isNaN(props.revision) ? '' : props.revision);
   return (
     <fieldset class="stack bare" disabled={props.isDisabled}>
       <p>{t('undo.scope')}</p>
@@ -173,18 +237,19 @@ function GoalFields(props: {
             onInput={(event) => props.onInput({ key: event.currentTarget.value })}
           />
         </label>
-        <label class="field">
-          {t('undo.revision', { oldest: count(oldest()), newest: count(newest) })}
-          <input type="number" value={revision()} onInput={onRevision} />
-        </label>
+        <NumberInput
+          label={t('undo.revision', { oldest: count(oldest()), newest: count(newest) })}
+          value={props.revision}
+          onInput={(revision) => props.onInput({ revision })}
+        />
       </div>
       <input
         type="range"
         aria-label={t('value.revision')}
         min={oldest()}
         max={newest}
-        value={revision()}
-        onInput={onRevision}
+        value={Number.isNaN(props.revision) ? '' : props.revision}
+        onInput={(event) => props.onInput({ revision: event.currentTarget.valueAsNumber })}
       />
     </fieldset>
   );

@@ -6,16 +6,18 @@ import { Consent, Progress, Report, type Step } from '../keys/long-work.js';
 import { keepReport } from '../parts/sheet.js';
 import { problemText } from '../parts/small.js';
 import { CallError, call, sleep } from '../shell/api.js';
-import { count, keyCount, safe } from '../texts/format.js';
+import { keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 
 const PROGRESS_MS = 500;
 
-function textOf({ outcome, applied, changed, failure }: UndoOutcome, needs: string): string {
+function textOf({ outcome, applied, deleted, changed, failure }: UndoOutcome, needs: string): string {
   const keys = changed.keys.map(safe).join(', ') + (changed.count > changed.keys.length ? ', …' : '');
   const problem = failure ? problemText(new CallError(failure.code, failure.message), needs) : '';
-  if (outcome !== 'done') return t(`undo.${outcome}`, { keys, problem, n: count(applied) });
-  const done = t('undo.done', { keys: keyCount(applied) });
+  const restored = applied - deleted;
+  const work = deleted === 0 ? 'restored' : restored === 0 ? 'deleted' : 'restored-and-deleted';
+  const done = t(`undo.${work}`, { restored: keyCount(restored), deleted: keyCount(deleted) });
+  if (outcome !== 'done') return t(`undo.${outcome}`, { keys, problem, done });
   return changed.count === 0
     ? done
     : `${done} ${t('undo.skipped', { keys: keyCount(changed.count), names: keys })}`;

@@ -22,7 +22,7 @@ async function exportKeys(
   signal: AbortSignal,
   onProgress: (step: Step) => void,
 ): Promise<string> {
-  const writer = new KeyFileWriter(format);
+  const writer = new KeyFileWriter(format, prefix);
   const parts: Blob[] = [];
   let [withheld, isRestricted] = [0, false];
   let place = { start: '', revision: 0, limit: 0 };

@@ -9,9 +9,10 @@ import {
   hasPosition,
   type KeyFile,
   KeyFileError,
+  type Prefixes,
+  proposedPrefixes,
   readKeyFile,
   relocate,
-  sharedPrefixOf,
 } from '../../../src/admin/key-file/index.js';
 import { encodeLossless } from '../../../src/base/stdx/index.js';
 import { CHANGES_SHOWN, ChangeList } from '../changes/ChangeList.js';
@@ -25,6 +26,7 @@ import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { whole } from '../values/Difference.js';
 import { BatchWriter, Consent, Progress, type Step, Writing } from './long-work.js';
+import { SlashWarning } from './SlashWarning.js';
 
 /** A comparison reads every key, so it begins only when the typing pauses for this long. */
 const TYPING_MS = 300;
@@ -35,12 +37,6 @@ type Compared = Omit<KeyFile, 'entries'> & { readonly rows: readonly Row[] };
 
 function batches<T extends FileEntry>(entries: readonly T[]): T[][] {
   return batchesOf(entries, BATCH_KEYS_MAX, ({ key, value }) => encodeLossless(key + key + value).length);
-}
-
-/** The prefix that the keys have in the file, and the one that replaces it. */
-interface Prefixes {
-  readonly from: string;
-  readonly to: string;
 }
 
 async function compare(
@@ -64,12 +60,6 @@ async function compare(
   return { rows, omitsLeases: file.omitsLeases, isPartial: file.isPartial };
 }
 
-/** Keys from elsewhere go below the prefix that is open. */
-function proposedPrefixes({ entries }: KeyFile, open: string): Prefixes {
-  const from = sharedPrefixOf(entries);
-  return { from, to: from.startsWith(open) || open.startsWith(from) ? from : open };
-}
-
 /** The chosen file, and its comparison with the cluster. */
 function importSource(open: string) {
   const [file, setFile] = createSignal<File>();
@@ -90,7 +80,9 @@ function importSource(open: string) {
     },
   );
   const keys = () => read.value()?.keys;
-  const prefixes = createMemo(() => keys() && (typed() ?? proposedPrefixes(keys()!, open)));
+  const prefixes = createMemo(
+    () => keys() && (typed() ?? proposedPrefixes(keys()!.entries, keys()!.prefix, open)),
+  );
   const loaded = load<unknown, Compared | Step | undefined>(
     () => [read.value()?.choice, prefixes(), attempt()],
     async (_, signal, show) => keys() && compare(keys()!, prefixes()!, signal, show),
@@ -105,6 +97,7 @@ function importSource(open: string) {
       setTyped(undefined),
       setChoices((n) => n + 1),
     ],
+    firstKey: () => keys()?.entries[0]?.key,
     compareAgain: () => setAttempt((n) => n + 1),
     problem: () => read.value()?.error,
     failure: () => read.failure() ?? loaded.failure(),
@@ -158,6 +151,7 @@ export function ImportKeys(props: { readonly prefix: string }): JSX.Element {
         {(both) => (
           <PrefixFields
             prefixes={both()}
+            example={source.firstKey()}
             isDisabled={writer.isRunning}
             onInput={(typed) => [source.setTyped(typed), reset()]}
           />
@@ -186,6 +180,7 @@ export function ImportKeys(props: { readonly prefix: string }): JSX.Element {
 
 function PrefixFields(props: {
   readonly prefixes: Prefixes;
+  readonly example: string | undefined;
   readonly isDisabled: boolean;
   readonly onInput: (prefixes: Prefixes) => void;
 }): JSX.Element {
@@ -211,6 +206,7 @@ function PrefixFields(props: {
         <p class="notice">
           {t('import.renames', { from: safe(props.prefixes.from), to: safe(props.prefixes.to) })}
         </p>
+        <SlashWarning example={props.example} {...props.prefixes} />
       </Show>
     </>
   );

@@ -13,6 +13,7 @@ import { lackingRight } from '../shell/rights.js';
 import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { BatchWriter, Consent, Progress, type Step, Writing } from './long-work.js';
+import { SlashWarning } from './SlashWarning.js';
 import { select } from './TreeView.js';
 
 const PREVIEW_KEYS = 8;
@@ -128,6 +129,11 @@ export function MoveKeys({ scope, kind }: { readonly scope: Scope; readonly kind
         {(all) => (
           <>
             <p data-testid="summary">{t(`move.${kind}-summary`, { keys: keyCount(moves().length) })}</p>
+            <SlashWarning
+              example={scope.isPrefix ? all().rows[0]?.key : undefined}
+              from={scope.key}
+              to={all().to}
+            />
             <Names moves={moves()} />
             <Occupants rows={all().rows} overwrite={overwrite()} onOverwrite={setOverwrite} />
             <Notes plan={all()} moves={moves()} kind={kind} transactions={batches().length} />

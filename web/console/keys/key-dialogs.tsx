@@ -12,7 +12,7 @@ import { count, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { Code } from '../values/Code.js';
 import { Difference, whole } from '../values/Difference.js';
-import { draftNewKey, draftOf, dropDraft } from '../values/drafts.js';
+import { draftNewKey, draftOf } from '../values/drafts.js';
 import { JsonWarning, MergeOffer } from '../values/edit-notices.js';
 import { Consent } from './long-work.js';
 import { select } from './TreeView.js';
@@ -144,14 +144,16 @@ export function SaveKey(props: {
   );
 }
 
-export function NewKey(props: { readonly prefix: string }): JSX.Element {
-  const resumed = untrack(draftOf);
-  const [key, setKey] = createSignal(resumed?.key ?? props.prefix);
+/** Without a prefix, it continues the draft of a new key. */
+export function NewKey(props: { readonly prefix?: string }): JSX.Element {
+  const resumed = props.prefix === undefined ? untrack(draftOf) : undefined;
+  const [key, setKey] = createSignal(resumed?.key ?? props.prefix ?? '');
   const [text, setText] = createSignal(resumed?.text ?? '');
   const [uploaded, setUploaded] = createSignal<string>();
   const [isFileChosen, setFileChosen] = createSignal(false);
-  const [ttl, setTtl] = createSignal(resumed?.ttl ?? '');
-  draftNewKey(() => ({ key: key(), text: text(), ttl: ttl() }));
+  const [typedTtl, setTtl] = createSignal(resumed?.ttl ?? '');
+  const ttl = () => typedTtl().trim();
+  const dropDraft = draftNewKey(() => ({ key: key(), text: text(), ttl: ttl() }));
   const value = () => uploaded() ?? text();
   const isTtlValid = () => ttl() === '' || (/^[1-9]\d*$/.test(ttl()) && Number(ttl()) <= TTL_SECONDS_MAX);
   // Unlike the dialog, `put` would overwrite an existing key.
@@ -202,7 +204,7 @@ export function NewKey(props: { readonly prefix: string }): JSX.Element {
       <Show when={uploaded()}>
         {(file) => <Difference name={key()} before={undefined} after={whole(file())} linesMax={8} />}
       </Show>
-      <TtlField ttl={ttl()} isValid={isTtlValid()} onInput={setTtl} />
+      <TtlField ttl={typedTtl()} isValid={isTtlValid()} onInput={setTtl} />
     </Confirm>
   );
 }
@@ -219,7 +221,7 @@ function TtlField(props: {
         inputmode="numeric"
         value={props.ttl}
         aria-invalid={!props.isValid ? 'true' : 'false'}
-        onInput={(event) => props.onInput(event.currentTarget.value.trim())}
+        onInput={(event) => props.onInput(event.currentTarget.value)}
       />
     </label>
   );

@@ -71,8 +71,7 @@ export function Result(): JSX.Element {
 }
 
 export function Sheets(): JSX.Element {
-  const screen = createMemo(() => route().screen);
-  createEffect(screen, leaveSheet);
+  createEffect(route, leaveSheet);
   onSettled(() => {
     // What was shown beside the login form may be another user's.
     setResult('');

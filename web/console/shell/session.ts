@@ -4,8 +4,9 @@
  */
 import { createEffect, createRoot, createSignal, flush } from 'solid-js';
 import { t } from '../texts/index.js';
-import { dropAllDrafts, hasDrafts } from '../values/drafts.js';
+import { drafts, dropAllDrafts } from '../values/drafts.js';
 import { asCallError, call, setToken, sleep, token } from './api.js';
+import { go, href, route } from './route.js';
 
 /** Consoles below different paths of one proxy are different consoles. */
 const NAME = `quoin-console ${location.pathname}`;
@@ -55,13 +56,24 @@ export async function beginSession(): Promise<void> {
 
 /** Ends this tab's session if any tab has logged out since it began. The token is dropped whatever the server says. */
 async function followLogout(): Promise<void> {
-  if (token() === '' || (sessionStorage.getItem(MARK) ?? '') === lastLogout()) return;
+  const known = sessionStorage.getItem(MARK);
+  if (known === null || known === lastLogout()) return;
+  sessionStorage.setItem(MARK, lastLogout());
+  // A session that has expired has left its drafts too.
+  if (token() === '') return forgetUser();
   const request = call('logout', {}, AbortSignal.timeout(LOGOUT_TIMEOUT_MS));
   sessionStorage.removeItem(NAME);
   flush(() => [setEnding('logged-out'), setToken('')]);
+  forgetUser();
   await request.catch(
     (error) => asCallError(error).code === 'session' || flush(() => setEnding('unconfirmed')),
   );
+}
+
+/** The next user must find neither the drafts of this one, nor the key in the address. */
+function forgetUser(): void {
+  dropAllDrafts();
+  if (location.hash.includes('?')) go(href(route().screen), true);
 }
 
 async function useCode(): Promise<void> {
@@ -79,8 +91,7 @@ async function useCode(): Promise<void> {
 }
 
 export async function logOut(): Promise<void> {
-  if (hasDrafts() && !confirm(t('draft.log-out'))) return;
-  dropAllDrafts();
+  if (drafts().length > 0 && !confirm(t('draft.log-out'))) return;
   setBegun(false);
   localStorage.setItem(MARK, String(Math.random()));
   await followLogout();

@@ -164,12 +164,17 @@ export const KEY_TEXTS = {
     '{keys}的租约已结束，因此会被跳过。勾选后将不带该租约恢复；除非它们现在已有其他租约，否则将永不过期。',
   ],
   'undo.run': ['Restore', '恢复'],
-  'undo.done': ['Restored {keys}.', '已恢复 {keys}。'],
+  'undo.restored': ['Restored {restored}.', '已恢复 {restored}。'],
+  'undo.deleted': ['Deleted {deleted}.', '已删除 {deleted}。'],
+  'undo.restored-and-deleted': [
+    'Restored {restored}, and deleted {deleted}.',
+    '已恢复 {restored}，并删除 {deleted}。',
+  ],
   'undo.expired': [
     'The preview had expired, so nothing was restored. Check the new one.',
     '预览已过期，因此没有恢复任何内容。请确认新的预览。',
   ],
-  'undo.failed': ['{problem} Keys restored: {n}.', '{problem} 已恢复 {n} 个键。'],
+  'undo.failed': ['{problem} {done}', '{problem} {done}'],
   'undo.skip-changed': [
     'Tick to skip the keys that change after the preview, instead of stopping at them.',
     '勾选后将跳过在预览之后被修改的键，而不是停止恢复。',
@@ -179,7 +184,7 @@ export const KEY_TEXTS = {
     '已跳过在预览之后被修改的 {keys}：{names}。',
   ],
   'undo.conflict': [
-    '{keys} changed after the preview, so the restore stopped. Keys restored: {n}. The preview now shows the rest.',
-    '{keys} 在预览之后被修改，恢复已停止，已恢复 {n} 个键。预览现在显示剩余部分。',
+    '{keys} changed after the preview, so the restore stopped. {done} The preview now shows the rest.',
+    '{keys} 在预览之后被修改，恢复已停止。{done}预览现在显示剩余部分。',
   ],
 } as const;

@@ -119,6 +119,14 @@ export const TRANSFER_TEXTS = {
   'import.from': ['Prefix in the file', '文件中的前缀'],
   'import.to': ['Write below', '写入到前缀'],
   'import.renames': ['In each key, "{from}" becomes "{to}".', '每个键中的“{from}”将变为“{to}”。'],
+  'slash.missing': [
+    'The new prefix does not end with a slash, so it runs into the names: {key} becomes {to}.',
+    '新前缀不以斜杠结尾，因此会与名称连在一起：{key} 将变为 {to}。',
+  ],
+  'slash.doubled': [
+    'Only the new prefix ends with a slash, so the names get two: {key} becomes {to}.',
+    '只有新前缀以斜杠结尾，因此名称中会出现两个斜杠：{key} 将变为 {to}。',
+  ],
   'import.outside': [
     'The key {key} in the file does not begin with that prefix.',
     '文件中的键 {key} 不以该前缀开头。',
@@ -240,10 +248,7 @@ export const TRANSFER_TEXTS = {
     'Confirm again to delete the key, whatever its value is at that moment.',
     '再次确认将删除此键，无论届时它的值是什么。',
   ],
-  'undo.stopped': [
-    'Stopped. Keys restored: {n}. The preview now shows the rest.',
-    '已停止，已恢复 {n} 个键。预览现在显示剩余部分。',
-  ],
+  'undo.stopped': ['Stopped. {done} The preview now shows the rest.', '已停止。{done}预览现在显示剩余部分。'],
   'delete.measuring': ['Checking whether this can be undone here…', '正在检查能否在此撤销…'],
   'delete.undoable': [
     'You can undo this under Changes until the history is compacted.',

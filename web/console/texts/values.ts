@@ -55,8 +55,34 @@ export const VALUE_TEXTS = {
   'revert.button': ['Undo only this…', '仅撤销这一次…'],
   'revert.title': ['Undo revision {revision} only', '仅撤销修订版本 {revision}'],
   'revert.help': [
-    'Only the keys of this revision are put back. Later changes stay.',
-    '只还原此修订版本涉及的键，之后的变更保持不变。',
+    'This takes back what this revision did. Later changes stay.',
+    '撤销此修订版本所做的变更，之后的变更保持不变。',
+  ],
+  'outside.included': [
+    'This revision also changed keys outside {key}, and the undo includes them: {names} ({n} in all).',
+    '此修订版本还修改了 {key} 之外的键，本次撤销也包含它们：{names}（共 {n} 个）。',
+  ],
+  'outside.left': [
+    'This undoes only a part of revision {revisions}. It leaves out the changes outside {key}: {names} ({n} in all).',
+    '这只会撤销修订版本 {revisions} 的一部分，不包含 {key} 之外的变更：{names}（共 {n} 个）。',
+  ],
+  'outside.undo-whole': ['Undo all of revision {revision}…', '撤销整个修订版本 {revision}…'],
+  'outside.narrow': ['Tick to leave out the keys outside {key}.', '勾选后将不包含 {key} 之外的键。'],
+  'outside.loses': [
+    'Some of the keys that are left out stay deleted. If they were renamed, they will exist under neither name. Tick to go on anyway.',
+    '未包含的键中有一些将保持已删除状态。如果它们是被重命名的，新旧名称下都将不再存在。勾选以继续。',
+  ],
+  'outside.same-rename': [
+    'The same rename also moved keys in revision {revisions}, which this leaves out. Undo each of those too, or rename the prefix back instead.',
+    '同一次重命名还在修订版本 {revisions} 中移动了键，本次撤销不包含它们。请逐个撤销，或者改为将前缀重命名回去。',
+  ],
+  'outside.unchecked': [
+    'Not all of the history could be checked. If the same transactions changed keys outside {key}, those are left out.',
+    '未能检查全部历史。如果相同的事务还修改了 {key} 之外的键，本次恢复不包含它们。',
+  ],
+  'outside.restricted': [
+    'You may not read all keys. If the same transactions changed such keys, those are left out.',
+    '你无权读取全部键。如果相同的事务还修改了你无权读取的键，本次恢复不包含它们。',
   ],
   'revert.changed-since': [
     'Left alone, because of a later change: {keys} ({n} in all).',

@@ -1,6 +1,7 @@
 /** The three steps that free space: compact, defragment, and disarm the alarm. */
 import type { JSX } from '@solidjs/web';
 import { createSignal, For, untrack } from 'solid-js';
+import { NumberInput } from '../parts/NumberInput.js';
 import { Confirm } from '../parts/sheet.js';
 import { commandLine } from '../parts/small.js';
 import { call } from '../shell/api.js';
@@ -24,17 +25,14 @@ export function Compact(): JSX.Element {
       isReady={isValid()}
       run={run}
     >
-      <label class="field">
-        {t('compact.revision', {
+      <NumberInput
+        label={t('compact.revision', {
           oldest: count(Math.max(1, cluster().compactRevision)),
           newest: count(cluster().revision),
         })}
-        <input
-          type="number"
-          value={revision()}
-          onInput={(event) => setRevision(event.currentTarget.valueAsNumber)}
-        />
-      </label>
+        value={revision()}
+        onInput={setRevision}
+      />
       <p>{t('compact.help')}</p>
     </Confirm>
   );

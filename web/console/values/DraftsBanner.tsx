@@ -23,7 +23,7 @@ export function DraftsBanner(): JSX.Element {
           )}
         </For>
         <Show when={draftOf()}>
-          <button type="button" onClick={() => openSheet(() => <NewKey prefix="" />)}>
+          <button type="button" onClick={() => openSheet(() => <NewKey />)}>
             {t('draft.continue-new')}
           </button>
           <button type="button" onClick={() => dropDraft()}>

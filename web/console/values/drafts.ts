@@ -41,11 +41,20 @@ export function keepDraft(draft: Draft): void {
   store([...all().filter((each) => each !== old), { ...draft, user: user() }]);
 }
 
-/** Keeps what is typed into the dialog of a new key. The page cannot know whether that key will be masked. */
-export function draftNewKey(typed: () => Pick<Draft, 'key' | 'text' | 'ttl'>): void {
-  createEffect(typed, (draft) =>
-    untrack(() => (draft.text === '' ? dropDraft() : keepDraft({ ...draft, isSecret: true }))),
-  );
+/**
+ * Keeps what is typed into the dialog of a new key. The page cannot know whether that key will be masked. An earlier draft
+ * stays until this dialog has a value. The returned function drops this dialog's draft.
+ */
+export function draftNewKey(typed: () => Pick<Draft, 'key' | 'text' | 'ttl'>): () => void {
+  let isOwn = false;
+  const drop = (): void => {
+    if (isOwn) dropDraft();
+  };
+  createEffect(typed, (draft) => {
+    isOwn ||= draft.text !== '';
+    untrack(() => (draft.text === '' ? drop() : keepDraft({ ...draft, isSecret: true })));
+  });
+  return drop;
 }
 
 export function dropDraft(key?: string): void {
