@@ -125,6 +125,11 @@ export class Member {
     return this.#parts.failover?.expectsLeader === true;
   }
 
+  /** True while it holds new writes back, because it has not heard from its leader, or as the leader from a majority. */
+  get isOutOfContact(): boolean {
+    return this.#parts.contact.isOverdue;
+  }
+
   get leader(): bigint {
     return this.#node.leader;
   }

@@ -64,3 +64,35 @@ const CUT_OFF = `[...document.querySelectorAll('button:not(.log-box), select')].
 export function cutOffControls(lab: LabPage): Promise<string[]> {
   return lab.page.evaluate(CUT_OFF);
 }
+
+/** A box or a mark counts only if it lies wholly in its row's place for boxes. */
+const UNMARKED = `__lab.session.view().members.flatMap(({ id, log }) => {
+  const row = document.querySelector('[data-testid="log-row"][data-member="' + id + '"]');
+  const inView = (selector) => [...row.querySelectorAll(selector)].filter((element) => {
+    const [own, place] = [element, element.closest('.log-boxes, .log-row')].map((each) => each.getBoundingClientRect());
+    return element.checkVisibility() && own.left >= place.left - 1 && own.right <= place.right + 1;
+  });
+  const shown = inView('.log-box').map((box) => Number(box.dataset.index));
+  const hidden = log.filter(({ kind, index }) => kind === 'put' && !shown.includes(index));
+  const earlier = hidden.filter(({ index }) => shown.length === 0 || index < shown[0]);
+  return [['earlier', earlier.length], ['later', hidden.length - earlier.length]].flatMap(([side, count]) => {
+    const marked = Number(inView('[data-testid="hidden-' + side + '"]')[0]?.textContent) || 0;
+    return marked === count ? [] : 'member ' + id + ' hides ' + count + ' ' + side + ' writes, and marks ' + marked;
+  });
+})`;
+
+/** The rows whose marks do not count the writes that are out of view. */
+export function unmarkedWrites(lab: LabPage): Promise<string[]> {
+  return lab.page.evaluate(UNMARKED);
+}
+
+const UNPICTURED = `Object.entries({
+  dashed: '.box-dashed', solid: '.box-solid', filled: '.box-filled', memory: '.in-memory', struck: '.struck',
+  tick: '.log-tick', started: '[data-kind="publish"]', hidden: '.log-hidden',
+}).filter(([sign, drawn]) => document.querySelector('[data-sign="' + sign + '"]') && !document.querySelector('.logs ' + drawn))
+  .map(([sign]) => sign)`;
+
+/** The signs of the logs that the legend explains although no log shows them. */
+export function signsWithoutPicture(lab: LabPage): Promise<string[]> {
+  return lab.page.evaluate(UNPICTURED);
+}

@@ -110,4 +110,23 @@ test('on its side, the Lab has its controls and sheets next to the stage', { ski
   await lab.close();
 });
 
+test('the sheet of time leaves the logs in sight, and its buttons have room for a finger', {
+  skip,
+}, async () => {
+  for (const screen of [UPRIGHT, ON_ITS_SIDE]) {
+    const lab = await browser.open(screen);
+    await lab.until('member', 'data-role', 'leader');
+    const assertRoomy = async (button: string): Promise<void> => {
+      const { width, height } = (await lab.page.getByTestId(button).boundingBox())!;
+      assert.ok(width >= 44 && height >= 44, `${button} has ${width} by ${height}`);
+    };
+    if (screen === UPRIGHT) await assertRoomy('begin-write');
+    for (const button of ['open-lab', 'drawer-time']) await lab.page.getByTestId(button).tap();
+    await lab.screenshot(`time-${screen.width}`);
+    for (const row of await lab.page.getByTestId('log-row').all()) await assertInSight(lab, row);
+    await assertRoomy('step');
+    await lab.close();
+  }
+});
+
 test('no page failed', { skip }, () => assert.deepEqual(browser.errors, []));

@@ -53,6 +53,9 @@ export function OperationPanel(props: {
           <strong class="stale-mark">{t('operation.stale')}</strong>
         </Show>
       </p>
+      <Show when={props.operation.heldBy}>
+        <p>{t('held.outcome')}</p>
+      </Show>
       <Show when={props.operation.status === 'refused'}>
         <p data-testid="operation-refusal">{refusalText(props.operation)}</p>
         <p>

@@ -34,6 +34,7 @@ const refusalOf = ({ result }: OperationView) =>
 export function resultText(operation: OperationView): string {
   const { status, kind, result, isAbsent } = operation;
   if (status === 'refused') return t(`refusal.${refusalOf(operation)}`);
+  if (operation.isHeld) return t('client.held');
   if (status !== 'answered') return t(`operation.${status}`);
   if (isAbsent || (kind === 'delete' && result === '0')) return t('operation.absent');
   if (kind === 'read' || kind === 'serializable-read') return result;
@@ -43,6 +44,14 @@ export function resultText(operation: OperationView): string {
 /** What a refusal means for the client. */
 export function refusalText(operation: OperationView): string {
   return t(`refusal.${refusalOf(operation)}-meaning`);
+}
+
+/** Why a member holds a change back, or did, and what can become of it. */
+export function heldText(operation: OperationView): string {
+  return t(`held.${operation.heldBy ?? 'follower'}`, {
+    via: operation.via,
+    request: operationText(operation),
+  });
 }
 
 /** The explanation of a step, with the numbers that are known. */
@@ -58,5 +67,6 @@ export function stepText(operation: OperationView, step: OperationStepName): str
   };
   const isRead = operation.kind === 'read' || operation.kind === 'serializable-read';
   if (step === 'applied' && isRead) return t('step.waited-for-apply', values);
+  if (step === 'held') return t(`step.held-by-${operation.heldBy ?? 'follower'}`);
   return t(`step.${step}`, values);
 }

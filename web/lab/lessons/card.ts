@@ -4,6 +4,7 @@
  * way if that code does.
  */
 import type { LabAction, LabScript, LabView } from '../../../src/simulation/lab/index.js';
+import type { Sign } from '../stage/legend-signs.js';
 
 /** Findings of cards for later ones and the texts, such as `leader` or `term`. */
 export type Notes = Readonly<Record<string, number | string>>;
@@ -29,6 +30,10 @@ export interface Card {
   readonly look: (notes: Notes) => number;
   /** The entry to look at, which must be in sight; 0: the newest ones. */
   readonly entry: (notes: Notes) => number;
+  /** True if the entry before that one matters more than those after it. */
+  readonly withPrevious?: boolean;
+  /** The sign that the caption names, which the legend must not leave out. */
+  readonly sign?: Sign;
 }
 
 export interface Lesson {

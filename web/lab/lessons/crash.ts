@@ -47,6 +47,7 @@ export const CRASH: Lesson = {
     }),
     card({
       id: 'down',
+      sign: 'ring',
       paper: '5.2',
       thesis: '3.4',
       speed: TIMER_SPEED,
@@ -126,6 +127,7 @@ export const RETURN: Lesson = {
       },
       look: crashedIn,
       entry: lostIn,
+      withPrevious: true,
     }),
     card({
       id: 'overwrite',

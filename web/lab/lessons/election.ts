@@ -7,6 +7,7 @@ export const ELECTION: Lesson = {
   cards: [
     card({
       id: 'wait',
+      sign: 'ring',
       paper: '5.2',
       thesis: '3.4',
       speed: TIMER_SPEED,
@@ -43,6 +44,7 @@ export const ELECTION: Lesson = {
     }),
     card({
       id: 'heartbeat',
+      sign: 'heartbeat',
       paper: '5.2',
       thesis: '3.4',
       speed: 0.1,

@@ -103,6 +103,7 @@ export const LINEARIZABLE: Lesson = {
     }),
     card({
       id: 'round',
+      sign: 'heartbeat',
       ...SECTIONS,
       // The read index then reaches the member before the missing entry.
       actions: (_, notes) => [{ kind: 'heal-link', ...linkToLagging(notes) }],

@@ -7,6 +7,7 @@ import type { LabAction, RunEnd } from '../../../src/simulation/lab/index.js';
 import type { Scenario } from '../gallery/scenario.js';
 import { isAtOrAfter, placeOf as placeIn, viewAtPlace } from '../session/places.js';
 import { DEFAULT_SPEED, type Session } from '../session/session.js';
+import type { Card } from './card.js';
 import { placeOf } from './courses.js';
 import { FirstMinute } from './first-minute.js';
 import { LessonMachine, type LessonPort, type LessonState, NO_LESSON } from './lesson-machine.js';
@@ -98,6 +99,13 @@ export class Story {
     this.machine = new LessonMachine(portOf(session, this.pace), (state) => setLesson(state));
     this.firstMinute = new FirstMinute(session);
     session.onReaderActs = (action) => this.#intervene(action);
+  }
+
+  /** The card whose caption is shown, if there is one. */
+  card(): Card | undefined {
+    const { lesson, card, phase } = this.lesson();
+    const isTold = !this.isFree() && phase !== 'ready' && phase !== 'loading';
+    return isTold ? placeOf(lesson)?.lesson.cards[card] : undefined;
   }
 
   /** The story waits, and time passes, so that the reader sees what the action does. */

@@ -3,6 +3,7 @@ import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, createSignal, For, onSettled, Show } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
+import { isWrite } from './columns.js';
 
 export function KeyStrip(props: { readonly member: MemberView; readonly onMore: () => void }): JSX.Element {
   let strip!: HTMLDivElement;
@@ -20,6 +21,12 @@ export function KeyStrip(props: { readonly member: MemberView; readonly onMore: 
     observer.observe(strip);
     return () => observer.disconnect();
   });
+  // A member that has just started rebuilds its store from its log.
+  const isUnloaded = () => {
+    const { state, log } = props.member;
+    const isStarting = state === 'starting' || state === 'joining';
+    return state === 'down' || (isStarting && pairs().length === 0 && log.some(isWrite));
+  };
   const hidden = () => newest().slice(shownCount());
   const hiddenText = () => {
     const keys = hidden().map(({ key, value }) => `${key}=${value}`);
@@ -28,7 +35,7 @@ export function KeyStrip(props: { readonly member: MemberView; readonly onMore: 
   return (
     <div class={['store', { few: pairs().length <= 2 }]}>
       <div class="key-strip" ref={strip}>
-        <Show when={props.member.state === 'down'}>
+        <Show when={isUnloaded()}>
           <span class="quiet">{t('log.store-down')}</span>
         </Show>
         <For each={newest()}>

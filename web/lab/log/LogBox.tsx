@@ -5,7 +5,7 @@ import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { termClass } from '../theme/term-style.js';
-import { type Box, boxOf, entryAt } from './box.js';
+import { type Box, boxOf, entryIn } from './box.js';
 import { boxText } from './box-text.js';
 import { boxLabel, type Column, isWrite } from './columns.js';
 
@@ -19,11 +19,9 @@ export function LogBox(props: {
   /** The index that a linearizable read waits for. */
   readonly readIndex: number | undefined;
 }): JSX.Element {
-  /** Of the entries of the beginning the newest one that the member has. */
   const box = createMemo(
     (): Box | undefined => {
-      const { from, to } = props.column;
-      const entry = entryAt(props.member, Math.min(to, Math.max(from, props.member.lastIndex)));
+      const entry = entryIn(props.member, props.column);
       return entry === undefined ? undefined : boxOf(props.member, entry, props.leader);
     },
     { equals: sameBox },

@@ -3,7 +3,7 @@
  * below a row are what the present leader knows of that member (match) and sends it next.
  */
 import type { JSX } from '@solidjs/web';
-import { createMemo, createSignal, For, Match, onSettled, Show, Switch } from 'solid-js';
+import { createMemo, For, Match, onSettled, Show, Switch } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import { holdsDurably } from '../lessons/observe.js';
@@ -13,27 +13,19 @@ import type { Session } from '../session/session.js';
 import { roleOf, stateOf } from '../stage/member-look.js';
 import { termClass } from '../theme/term-style.js';
 import { entryAt, presentLeader } from './box.js';
-import { type Column, columnsOf, endShowing, fitting } from './columns.js';
+import type { Column } from './columns.js';
 import { KeyStrip } from './KeyStrip.js';
 import { LogBox } from './LogBox.js';
+import type { ShownWindow } from './shown-window.js';
+import { hiddenWrites, type Side } from './window.js';
 
-/** A box's border, its tick, and the gap to the next one, in letters. */
-const FRAME_LETTERS = 2.4;
 /** How wide a letter is; logs.css says the same. */
 const LETTER_EM = 0.66;
 /** A narrower column shows only its index. */
 const NOTE_LETTERS_MIN = 8;
 
-const sameColumns = (a: readonly Column[], b: readonly Column[]): boolean =>
-  a.length === b.length &&
-  a.every((each, i) =>
-    (['from', 'to', 'letters', 'isSetup'] as const).every((name) => each[name] === b[i]![name]),
-  );
-
-export function LogGrid(props: { readonly session: Session }): JSX.Element {
+export function LogGrid(props: { readonly session: Session; readonly shown: ShownWindow }): JSX.Element {
   let track!: HTMLDivElement;
-  /** Of the place for boxes, in letters. */
-  const [room, setRoom] = createSignal(40);
   onSettled(() => {
     const observer = new ResizeObserver(() => {
       const letter = Number.parseFloat(getComputedStyle(track).fontSize) * LETTER_EM;
@@ -44,40 +36,41 @@ export function LogGrid(props: { readonly session: Session }): JSX.Element {
   });
   const members = () => props.session.view().members;
   const standing = createMemo(() => members().filter((member) => member.state !== 'absent'));
-  const all = createMemo(() => columnsOf(members()), { equals: sameColumns });
-  const widthOf = ({ letters }: Column) => letters + FRAME_LETTERS;
-  const endFor = (entry: number) => (entry === 0 ? all().length : endShowing(all(), entry, room(), widthOf));
-  const end = () => endFor(props.session.pointedEntry());
-  const columns = createMemo(() => fitting(all(), end(), room(), widthOf), { equals: sameColumns });
+  const { window, turn, setRoom } = props.shown;
   const leader = createMemo(() => presentLeader(members()));
-  const isAtStart = () => columns()[0]?.from === 1 || all().length === 0;
-  const isAtEnd = () => end() === all().length;
-  /** Shows the columns from one whose place differs by `by` from that of the first one shown. */
-  const move = (by: number) => {
-    const entry = all()[Math.max(0, end() - columns().length + by)]?.to ?? 0;
-    props.session.pointAt(endFor(entry) === all().length ? 0 : entry);
-  };
-  const page = () => Math.max(1, columns().length - 1);
   return (
     <section class="logs" aria-label={t('log.label')} data-testid="logs">
       <div class="log-head">
         <h2>{t('page.logs')}</h2>
         <div class="log-indexes" ref={track} aria-hidden="true">
-          <For each={columns()} keyed={false}>
+          <Show when={window().hidesEarlier}>
+            <span class="log-edge" />
+          </Show>
+          <For each={window().columns} keyed={false}>
             {(column) => <ColumnHead session={props.session} column={column()} leader={leader()} />}
           </For>
         </div>
         <div class="log-moves">
           <span class="log-store">{t('log.store')}</span>
-          <Show when={!isAtStart() || !isAtEnd()}>
-            <MoveButton text="log.earlier" sign="‹" disabled={isAtStart()} onMove={() => move(-page())} />
-            <MoveButton text="log.later" sign="›" disabled={isAtEnd()} onMove={() => move(page())} />
+          <Show when={window().hidesEarlier || window().hidesLater}>
+            <MoveButton
+              text="log.earlier"
+              sign="‹"
+              disabled={!window().hidesEarlier}
+              onMove={() => turn('earlier')}
+            />
+            <MoveButton
+              text="log.later"
+              sign="›"
+              disabled={!window().hidesLater}
+              onMove={() => turn('later')}
+            />
           </Show>
         </div>
       </div>
       <For each={standing()} keyed={false}>
         {(member) => (
-          <LogRow session={props.session} member={member()} columns={columns()} leader={leader()} />
+          <LogRow session={props.session} member={member()} shown={props.shown} leader={leader()} />
         )}
       </For>
       <ReadSteps session={props.session} />
@@ -151,10 +144,38 @@ function RowNote(props: { readonly member: MemberView; readonly firstShown: numb
   );
 }
 
+/** Marks the entries that a member has on one side of the columns, so that no write seems to have vanished. */
+function Edge(props: {
+  readonly member: MemberView;
+  readonly shown: ShownWindow;
+  readonly side: Side;
+}): JSX.Element {
+  const writes = createMemo(() => hiddenWrites(props.member, props.shown.window(), props.side));
+  const text = () => t(`log.hidden-${props.side}`, { count: writes() ?? 0 });
+  const sign = (count: number): string => (count === 0 ? '…' : count > 9 ? '9+' : `+${count}`);
+  return (
+    <span class="log-edge">
+      <Show when={writes() !== undefined}>
+        <button
+          type="button"
+          class="log-hidden"
+          tabindex="-1"
+          title={text()}
+          aria-label={text()}
+          data-testid={`hidden-${props.side}`}
+          onClick={() => props.shown.turn(props.side)}
+        >
+          {sign(writes() ?? 0)}
+        </button>
+      </Show>
+    </span>
+  );
+}
+
 function LogRow(props: {
   readonly session: Session;
   readonly member: MemberView;
-  readonly columns: readonly Column[];
+  readonly shown: ShownWindow;
   readonly leader: MemberView | undefined;
 }): JSX.Element {
   const progress = () => props.leader?.progress.find((one) => one.member === props.member.id);
@@ -187,21 +208,29 @@ function LogRow(props: {
         <span class="log-member-name">{props.member.id}</span>
         <span class="log-member-role">{label()}</span>
       </button>
-      <div class="log-boxes">
-        <For each={props.columns} keyed={false}>
-          {(column) => (
-            <LogBox
-              session={props.session}
-              member={props.member}
-              column={column()}
-              leader={props.leader}
-              match={isFollower() ? progress()?.match : undefined}
-              next={isFollower() ? progress()?.next : undefined}
-              readIndex={readIndex()}
-            />
-          )}
-        </For>
-        <RowNote member={props.member} firstShown={props.columns[0]?.from ?? 1} />
+      <div class="log-track">
+        <Show when={props.shown.window().hidesEarlier}>
+          <Edge member={props.member} shown={props.shown} side="earlier" />
+        </Show>
+        <div class="log-boxes">
+          <For each={props.shown.window().columns} keyed={false}>
+            {(column) => (
+              <LogBox
+                session={props.session}
+                member={props.member}
+                column={column()}
+                leader={props.leader}
+                match={isFollower() ? progress()?.match : undefined}
+                next={isFollower() ? progress()?.next : undefined}
+                readIndex={readIndex()}
+              />
+            )}
+          </For>
+          <RowNote member={props.member} firstShown={props.shown.window().columns[0]?.from ?? 1} />
+        </div>
+        <Show when={props.shown.window().hidesLater}>
+          <Edge member={props.member} shown={props.shown} side="later" />
+        </Show>
       </div>
       <KeyStrip
         member={props.member}

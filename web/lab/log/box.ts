@@ -18,6 +18,14 @@ export function entryAt(member: MemberView, index: number): EntryView | undefine
   return first === undefined ? undefined : member.log[index - first.index];
 }
 
+/** The entry that a column shows of a member. Of the entries of the beginning, it is the newest that the member has. */
+export function entryIn(
+  member: MemberView,
+  { from, to }: { readonly from: number; readonly to: number },
+): EntryView | undefined {
+  return entryAt(member, Math.min(to, Math.max(from, member.lastIndex)));
+}
+
 /** The leader as far as a spectator can tell: the running one of the highest term. */
 export function presentLeader(members: readonly MemberView[]): MemberView | undefined {
   let leader: MemberView | undefined;

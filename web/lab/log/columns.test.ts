@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LabRun, labScript } from '../../../src/simulation/lab/index.js';
-import { columnsOf, endShowing, fitting } from './columns.js';
-
-const LETTERS = ({ letters }: { letters: number }): number => letters;
+import { columnsOf } from './columns.js';
 
 async function withWrites(): Promise<LabRun> {
   const run = await LabRun.create(labScript(7, 5));
@@ -30,22 +28,4 @@ test("the cluster's setup is one column, and each write has a column as wide as 
     ],
   );
   assert.deepEqual(columnsOf((await LabRun.create(labScript(7, 5))).view().members), []);
-});
-
-test('the newest columns are shown, and the entry that is spoken of in any case', async () => {
-  const columns = columnsOf((await withWrites()).view().members);
-  const last = columns.at(-1)!.to;
-  assert.deepEqual(
-    fitting(columns, columns.length, 10, LETTERS).map(({ to }) => to),
-    [last - 1, last],
-  );
-  assert.equal(fitting(columns, columns.length, 1, LETTERS).length, 1, 'one always');
-  for (const index of [1, last - 2, last - 1, last]) {
-    const end = endShowing(columns, index, 10, LETTERS);
-    const shown = fitting(columns, end, 10, LETTERS);
-    assert.ok(
-      shown.some(({ from, to }) => from <= index && to >= index),
-      `entry ${index}`,
-    );
-  }
 });

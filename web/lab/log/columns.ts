@@ -100,33 +100,3 @@ export function columnsOf(members: readonly MemberView[]): readonly Column[] {
   }
   return columns;
 }
-
-/** Returns as many of the newest columns up to `end` as fit. */
-export function fitting(
-  columns: readonly Column[],
-  end: number,
-  room: number,
-  widthOf: (column: Column) => number,
-): readonly Column[] {
-  let free = room;
-  let start = end;
-  while (start > 0) {
-    free -= widthOf(columns[start - 1]!);
-    if (free < 0 && start < end) break;
-    start--;
-  }
-  return columns.slice(start, end);
-}
-
-/** Where the columns must end so that an index is in sight: at the newest one, or as many further back as needed. */
-export function endShowing(
-  columns: readonly Column[],
-  index: number,
-  room: number,
-  widthOf: (column: Column) => number,
-): number {
-  const wanted = columns.findIndex(({ to }) => to >= index);
-  let end = columns.length;
-  while (wanted >= 0 && end > wanted + 1 && fitting(columns, end, room, widthOf)[0]!.to > index) end--;
-  return end;
-}

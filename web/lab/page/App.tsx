@@ -3,7 +3,16 @@
  * laboratory has all panels. On a phone inspector and time are sheets.
  */
 import type { JSX } from '@solidjs/web';
-import { createEffect, createSignal, Match, onSettled, Show, type Signal, Switch } from 'solid-js';
+import {
+  createEffect,
+  createMemo,
+  createSignal,
+  Match,
+  onSettled,
+  Show,
+  type Signal,
+  Switch,
+} from 'solid-js';
 import { CaptionBar } from '../caption/CaptionBar.js';
 import { type More, MorePanel } from '../caption/MorePanel.js';
 import { ActBar } from '../controls/ActBar.js';
@@ -15,6 +24,7 @@ import { Inspector } from '../inspector/Inspector.js';
 import { StoryPanel } from '../lessons/StoryPanel.js';
 import { storyOf } from '../lessons/story.js';
 import { LogGrid } from '../log/LogGrid.js';
+import { createShownWindow } from '../log/shown-window.js';
 import { ReadSteps } from '../read/ReadSteps.js';
 import { RecordingMark } from '../record/RecordingMark.js';
 import type { Session } from '../session/session.js';
@@ -46,6 +56,7 @@ export function App(props: { readonly session: Session; readonly isEmbedded: boo
   onSettled(() => holdDuringPresses(session));
   keepAddress(story);
   followLanguage();
+  keepFocus(isLab);
   const look = () => (isLab() ? setDrawer('inspector') : props.isEmbedded || setMore(more() ?? 'inspector'));
   return (
     <div
@@ -85,11 +96,12 @@ export function App(props: { readonly session: Session; readonly isEmbedded: boo
           </>
         }
       >
+        {/* It comes first for the keyboard, because the inspector has a button for each event. */}
+        <TimePlace session={session} open={isTimeOpen()} onToggle={() => setTimeOpen(!isTimeOpen())} />
         <aside class="inspector-place" data-testid="inspector-place">
           <Inspector session={session} />
           <EventList session={session} />
         </aside>
-        <TimePlace session={session} open={isTimeOpen()} onToggle={() => setTimeOpen(!isTimeOpen())} />
         <Drawers session={session} open={drawer()} onChange={setDrawer} />
       </Show>
       <Foot session={session} />
@@ -109,6 +121,16 @@ function createMore(session: Session): Signal<More | null> {
     },
   );
   return [more, setMore];
+}
+
+/** Opening or closing the laboratory removes the button that did it. The focus then goes to the one that goes on. */
+function keepFocus(isLab: () => boolean): void {
+  const refocus = (): void => {
+    if (document.activeElement !== document.body) return;
+    const buttons = [...document.querySelectorAll<HTMLElement>('.next.primary, .play')];
+    buttons.find((button) => button.offsetWidth > 0)?.focus({ preventScroll: true });
+  };
+  createEffect(createMemo(isLab), () => void setTimeout(refocus), { defer: true });
 }
 
 function followLanguage(): void {
@@ -158,6 +180,7 @@ function StagePlace(props: {
   readonly onLook: () => void;
 }): JSX.Element {
   const { session } = props;
+  const shown = createShownWindow(session);
   const look = ({ target }: Event) => {
     if (!(target instanceof Element) || target.closest(LOOKED_AT) === null) return;
     props.onLook();
@@ -172,8 +195,8 @@ function StagePlace(props: {
         <ActBar session={session} />
       </Show>
       <Show when={!props.isEmbedded} fallback={<ReadSteps session={session} />}>
-        <LogGrid session={session} />
-        <Legend session={session} />
+        <LogGrid session={session} shown={shown} />
+        <Legend session={session} window={shown.window()} />
       </Show>
     </main>
   );

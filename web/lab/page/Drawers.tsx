@@ -1,6 +1,6 @@
 /** The place of time, and on a narrow page what opens the sheets. */
 import type { JSX } from '@solidjs/web';
-import { Show } from 'solid-js';
+import { flush, Show } from 'solid-js';
 import { PlayButton } from '../controls/PlayButton.js';
 import { Transport } from '../controls/Transport.js';
 import { t } from '../i18n/index.js';
@@ -41,7 +41,11 @@ export function Drawers(props: {
   readonly open: Drawer;
   readonly onChange: (drawer: Drawer) => void;
 }): JSX.Element {
-  const toggle = (which: Drawer) => props.onChange(props.open === which ? null : which);
+  const toggle = (which: Drawer): void => {
+    flush(() => props.onChange(props.open === which ? null : which));
+    // Moving through time is of little use if the sheet covers the logs.
+    if (props.open === 'time') document.querySelector('.logs')?.scrollIntoView({ block: 'end' });
+  };
   return (
     <nav class="drawers" aria-label={t('page.show')}>
       <PlayButton session={props.session} testId="drawer-play" />

@@ -1,7 +1,8 @@
-/** Notices above the stage: a broken rule, a refused action, a link that cannot be opened, work under way. */
+/** Notices above the stage: a broken rule, a refused action, a held write, a link that cannot be opened, work under way. */
 import type { JSX } from '@solidjs/web';
-import { onSettled, Show } from 'solid-js';
+import { createMemo, onSettled, Show } from 'solid-js';
 import { t } from '../i18n/index.js';
+import { heldText } from '../inspector/operation-text.js';
 import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';
 import { refusedChangeText } from './refused-change.js';
@@ -10,6 +11,10 @@ import { ViolationBar } from './ViolationBar.js';
 export function Notices(props: { readonly session: Session; readonly isLab: boolean }): JSX.Element {
   const { session } = props;
   const story = () => storyOf(session);
+  // A story has its own caption.
+  const held = createMemo(
+    () => (props.isLab || story().isFree()) && session.view().operations.findLast(({ isHeld }) => isHeld),
+  );
   return (
     <div class="notices">
       <Show when={story().notice() !== ''}>
@@ -30,6 +35,13 @@ export function Notices(props: { readonly session: Session; readonly isLab: bool
         {(error) => (
           <p class="refusal" role="alert" data-testid="change-refused">
             {refusedChangeText(error())}
+          </p>
+        )}
+      </Show>
+      <Show when={held()}>
+        {(operation) => (
+          <p class="past-note small" role="status" data-testid="held">
+            {heldText(operation())} {t('held.outcome')}
           </p>
         )}
       </Show>

@@ -63,7 +63,8 @@ export function runFragment(session: Session, fromEvent: number, title: string):
 
 export function linkTo(fragment: string): string {
   const address = new URL(location.href);
-  address.search = '';
+  // A reader of a link that was made in English keeps their own choice.
+  address.search = language() === 'en' ? '' : `?lang=${language()}`;
   address.hash = fragment;
   return address.href;
 }

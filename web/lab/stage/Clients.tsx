@@ -168,6 +168,7 @@ function askedText({ kind, key, value }: OperationView): string {
 /** How far it has come: never cut short. */
 function stateText(operation: OperationView): string {
   const { status, kind, isAbsent, stale, repeats } = operation;
+  if (operation.isHeld) return t('client.held');
   if (status === 'open') return t(repeats > 0 ? 'client.repeated' : 'client.waits');
   if (status === 'lost') return t('client.failed');
   const isRead = status === 'answered' && (kind === 'read' || kind === 'serializable-read');

@@ -3,6 +3,7 @@ import type { JSX } from '@solidjs/web';
 import { createMemo, For, Match, Switch } from 'solid-js';
 import { type TextKey, t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
+import type { LogWindow } from '../log/window.js';
 import type { Session } from '../session/session.js';
 import { termClass } from '../theme/term-style.js';
 import { extended, fewest, type Sign, signsOf } from './legend-signs.js';
@@ -32,7 +33,7 @@ interface Explained {
   readonly signs: readonly Sign[];
 }
 
-export function Legend(props: { readonly session: Session }): JSX.Element {
+export function Legend(props: { readonly session: Session; readonly window: LogWindow }): JSX.Element {
   const story = () => storyOf(props.session);
   const topic = () => {
     const { lesson, card, phase } = story().lesson();
@@ -40,7 +41,7 @@ export function Legend(props: { readonly session: Session }): JSX.Element {
     return [lesson, card, phase, scenario?.id, paused, ended, story().firstMinute.phase()].join();
   };
   const explained = createMemo((before: Explained | undefined): Explained => {
-    const seen = signsOf(props.session.view());
+    const seen = signsOf(props.session.view(), props.window);
     const run = props.session.run();
     const isNew = before === undefined || before.topic !== topic() || before.run !== run;
     if (isNew || !props.session.playing()) return { topic: topic(), run, signs: seen };
@@ -60,7 +61,7 @@ export function Legend(props: { readonly session: Session }): JSX.Element {
   );
   return (
     <p class="legend" data-testid="legend">
-      <For each={story().isLabOpen() ? explained().signs : fewest(explained().signs)}>
+      <For each={story().isLabOpen() ? explained().signs : fewest(explained().signs, story().card()?.sign)}>
         {(sign) => (
           <span data-sign={sign}>
             <Drawn sign={sign} terms={terms()} />
@@ -98,6 +99,9 @@ function Drawn(props: { readonly sign: Sign; readonly terms: readonly number[] }
       </Match>
       <Match when={props.sign === 'tick'}>
         <i class="legend-tick">✓</i>
+      </Match>
+      <Match when={props.sign === 'hidden'}>
+        <i class="log-hidden">+1</i>
       </Match>
       <Match when={props.sign === 'started'}>
         <i class={`legend-box log-box box-filled ${newest()}`} />

@@ -1,7 +1,7 @@
 /** Which signs are to be seen just now, so that the legend explains them and nothing else. */
 import type { LabView, MemberView } from '../../../src/simulation/lab/index.js';
-import { boxOf, presentLeader } from '../log/box.js';
-import { isWrite } from '../log/columns.js';
+import { boxOf, entryIn, presentLeader } from '../log/box.js';
+import { hiddenWrites, type LogWindow } from '../log/window.js';
 import { isRunning } from './member-look.js';
 import { isAside, isResponse, type MessageShape, shapeOf } from './message-look.js';
 
@@ -16,6 +16,7 @@ export type Sign =
   | 'struck'
   | 'memory'
   | 'started'
+  | 'hidden'
   | MessageShape
   | 'answer';
 
@@ -29,6 +30,7 @@ const ORDER: readonly Sign[] = [
   'dashed',
   'memory',
   'struck',
+  'hidden',
   'answer',
   'heartbeat',
   'append',
@@ -40,35 +42,41 @@ const ORDER: readonly Sign[] = [
   'started',
 ];
 
-export function signsOf(view: LabView): readonly Sign[] {
+export function signsOf(view: LabView, window: LogWindow): readonly Sign[] {
   const leader = presentLeader(view.members);
   const messages = view.messages.filter((message) => !isAside(message, view));
   const signs = new Set<Sign>([
-    ...view.members.flatMap((member) => signsOfMember(member, leader)),
+    ...view.members.flatMap((member) => signsOfMember(member, leader, window)),
     ...messages.map(({ kind }) => shapeOf(kind)),
     ...(messages.some(({ kind }) => isResponse(kind)) ? (['answer'] as const) : []),
   ]);
   return ORDER.filter((sign) => signs.has(sign));
 }
 
-function signsOfMember(member: MemberView, leader: MemberView | undefined): readonly Sign[] {
-  const { term, lastIndex, commit, applied, durableIndex, role } = member;
+function signsOfMember(
+  member: MemberView,
+  leader: MemberView | undefined,
+  window: LogWindow,
+): readonly Sign[] {
+  const { term, role } = member;
   const runs = isRunning(member);
   const campaigns = role === 'candidate' || role === 'pre-candidate';
-  const struck = member.log.some((entry) => entry.index > commit && boxOf(member, entry, leader).struck);
-  // Entries before the first write share one box.
-  const firstWrite = member.log.find(isWrite)?.index ?? lastIndex;
+  const boxes = window.columns.flatMap((column) => {
+    const entry = entryIn(member, column);
+    return entry === undefined
+      ? []
+      : { ...boxOf(member, entry, leader), isSingle: column.from === column.to };
+  });
   const seen: readonly (readonly [Sign, boolean])[] = [
     ['term', term > 0],
     ['ring', runs && (member.electionTimer ?? member.heartbeatTimer) !== null],
     ['votes', runs && campaigns],
-    ['dashed', lastIndex > commit],
-    ['solid', Math.min(commit, lastIndex) > applied],
-    ['filled', applied > 0],
-    ['tick', durableIndex > 0],
-    ['struck', struck],
-    ['memory', lastIndex > Math.max(commit, durableIndex)],
-    ['started', member.log.some(({ kind, index }) => kind === 'publish' && index > firstWrite)],
+    ...boxes.map(({ style }) => [style, true] as const),
+    ['tick', boxes.some(({ durable }) => durable)],
+    ['struck', boxes.some(({ struck }) => struck)],
+    ['memory', boxes.some(({ style, durable }) => style === 'dashed' && !durable)],
+    ['started', boxes.some(({ entry, isSingle }) => entry.kind === 'publish' && isSingle)],
+    ['hidden', Boolean(hiddenWrites(member, window, 'earlier') || hiddenWrites(member, window, 'later'))],
   ];
   return seen.filter(([, isSeen]) => isSeen).map(([sign]) => sign);
 }
@@ -90,8 +98,9 @@ const DISPENSABLE: readonly Sign[] = [
   'filled',
 ];
 
-export function fewest(signs: readonly Sign[]): readonly Sign[] {
-  const dropped = DISPENSABLE.filter((sign) => signs.includes(sign)).slice(
+/** `named` is the sign that the caption speaks of. */
+export function fewest(signs: readonly Sign[], named?: Sign): readonly Sign[] {
+  const dropped = DISPENSABLE.filter((sign) => sign !== named && signs.includes(sign)).slice(
     0,
     Math.max(0, signs.length - STORY_SIGNS_MAX),
   );

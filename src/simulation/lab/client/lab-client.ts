@@ -74,6 +74,11 @@ export class LabClient {
     const floor = this.#consistency.floorOf(request.key);
     if (request.kind === 'delete') this.#consistency.noteDeletion(request.key);
     operation.reach('received', now());
+    const { member } = host.process!;
+    if (!operation.isRead && member.isOutOfContact) {
+      operation.heldBy = member.isLeader ? 'leader' : 'follower';
+      operation.reach('held', now());
+    }
     let response: Uint8Array | undefined;
     host.call(PATHS[request.kind], body, {
       message: (bytes) => {

@@ -11,6 +11,7 @@ import { keptList, keptObject } from '../view/same.js';
 
 const CHANGE_STEPS: readonly OperationStepName[] = [
   'received',
+  'held',
   'repeated',
   'forwarded',
   'appended',
@@ -60,6 +61,7 @@ export class OpenOperation {
   /** The term that its latest proposal is bound to; 0 if there is none. */
   boundTerm = 0;
   #repeats = 0;
+  heldBy: OperationView['heldBy'];
   /** The context of a linearizable read in progress; 0n if there is none. */
   context = 0n;
   /** The round of heartbeats that confirms it, and its leader; 0: unknown. */
@@ -95,6 +97,10 @@ export class OpenOperation {
     return this.request.kind === 'read' || this.request.kind === 'serializable-read';
   }
 
+  get #isHeld(): boolean {
+    return this.heldBy !== undefined && this.isOpen && this.requestId === 0;
+  }
+
   get copies(): readonly number[] {
     return this.#copies;
   }
@@ -116,7 +122,7 @@ export class OpenOperation {
     this.#repeats++;
     this.index = this.term = 0;
     this.copies = [];
-    for (const step of CHANGE_STEPS) if (step !== 'received') this.#done.delete(step);
+    for (const step of CHANGE_STEPS) if (step !== 'received' && step !== 'held') this.#done.delete(step);
     this.reach('repeated', at);
   }
 
@@ -145,6 +151,8 @@ export class OpenOperation {
       revision,
       isAbsent: this.isAbsent,
       stale,
+      heldBy: this.heldBy,
+      isHeld: this.#isHeld,
       repeats: this.#repeats,
       index,
       term,
@@ -161,9 +169,11 @@ export class OpenOperation {
 
   #steps(): readonly OperationStepView[] {
     const before = this.#view?.steps ?? [];
-    const isDirect = this.has('appended') || this.has('read-index') || this.has('heartbeat-round');
+    const isLeaderHolding = this.heldBy === 'leader' && this.requestId === 0;
+    const isDirect =
+      isLeaderHolding || this.has('appended') || this.has('read-index') || this.has('heartbeat-round');
     const steps = stepsOf(this.request.kind)
-      .filter((step) => step !== 'repeated' || this.has(step))
+      .filter((step) => (step !== 'repeated' && step !== 'held') || this.has(step))
       .filter((step) => !DETOURS.includes(step) || this.has(step) || !isDirect)
       .map((step): OperationStepView => {
         const at = this.#done.get(step);

@@ -2,13 +2,14 @@
 export type OperationKind = 'put' | 'delete' | 'compare-and-put' | 'read' | 'serializable-read' | 'compact';
 
 /**
- * The steps of a change are: received, repeated (only if it was lost with a leader), forwarded (only if
+ * The steps of a change are: received, held (only if the member had lost contact), repeated (only if it was lost with a leader), forwarded (only if
  * another member leads), appended, replicated, committed, applied, answered. Those of a linearizable read are:
  * received, asked-leader (only if another member leads), heartbeat-round, read-index, applied, answered. Those
  * of a serializable read are: received, answered.
  */
 export type OperationStepName =
   | 'received'
+  | 'held'
   | 'repeated'
   | 'forwarded'
   | 'appended'
@@ -50,6 +51,13 @@ export interface OperationView {
   readonly isAbsent: boolean;
   /** A read returned another value than that of the newest change that was acknowledged before it began. */
   readonly stale: boolean;
+  /**
+   * The role of the asked member, if it held the change back because it had not heard from a majority, or from its
+   * leader.
+   */
+  readonly heldBy: 'leader' | 'follower' | undefined;
+  /** True for as long as it does so. */
+  readonly isHeld: boolean;
   /** How often a change was proposed again. */
   readonly repeats: number;
   /** The entry of a change; 0: none yet. */

@@ -45,6 +45,7 @@ export const interfaceTexts = {
   'stage.slow-disk': 'slow disk: {ms} ms',
   'stage.clock': 'clock: {rate}×',
   'client.waits': 'waiting',
+  'client.held': 'held back',
   'client.repeated': 'proposed again',
   'client.ok': 'OK',
   'client.got': 'got {value}',
@@ -61,6 +62,7 @@ export const interfaceTexts = {
   'legend.tick': 'on disk',
   'legend.memory': 'faint: not on disk yet',
   'legend.started': '“started”: a member announces its address',
+  'legend.hidden': 'writes out of view',
   'legend.vote': 'vote',
   'legend.append': 'entries',
   'legend.heartbeat': 'heartbeat',
@@ -283,6 +285,14 @@ export const interfaceTexts = {
   'operation.none': 'No client has asked anything yet.',
 
   'step.received': 'received by member {via}',
+  'held.leader':
+    'Leader {via} has not heard from a majority for three heartbeats, so it holds back “{request}” and appends nothing.',
+  'held.follower':
+    'Member {via} has not heard from a leader for three heartbeats, so it holds back “{request}”.',
+  'held.outcome':
+    'A held write is in no log. If contact returns in time, it goes to whoever leads then, and can overwrite a write that was sent later.',
+  'step.held-by-leader': 'held back: this leader had not heard from a majority',
+  'step.held-by-follower': 'held back: this member had not heard from a leader',
   'step.repeated': 'lost with the old leader, and proposed again',
   'step.forwarded': 'forwarded to the leader',
   'step.appended': 'appended to the leader’s log: entry {index}, term {term}',
@@ -320,6 +330,8 @@ export const interfaceTexts = {
   'log.next': 'next of the leader',
   'log.revision': 'revision {revision}',
   'log.earlier': 'Earlier entries',
+  'log.hidden-earlier': 'Earlier entries are out of view. Writes among them: {count}',
+  'log.hidden-later': 'Later entries are out of view. Writes among them: {count}',
   'log.later': 'Later entries',
   'read.label': 'Steps of the linearizable read',
   'read.index': 'read index {index}',

@@ -46,6 +46,7 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'stage.slow-disk': '慢磁盘：{ms} 毫秒',
   'stage.clock': '时钟：{rate}×',
   'client.waits': '等待中',
+  'client.held': '已暂缓',
   'client.repeated': '已重新提议',
   'client.ok': '成功',
   'client.got': '读到 {value}',
@@ -62,6 +63,7 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'legend.tick': '已落盘',
   'legend.memory': '浅色：尚未落盘',
   'legend.started': '“已启动”：成员公布自己的地址',
+  'legend.hidden': '未显示的写入',
   'legend.vote': '投票',
   'legend.append': '条目',
   'legend.heartbeat': '心跳',
@@ -275,6 +277,13 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'operation.none': '还没有客户端请求。',
 
   'step.received': '成员 {via} 收到',
+  'held.leader':
+    '领导者 {via} 已连续三个心跳间隔没有收到多数成员的响应，因此暂缓“{request}”，不追加任何条目。',
+  'held.follower': '成员 {via} 已连续三个心跳间隔没有收到领导者的消息，因此暂缓“{request}”。',
+  'held.outcome':
+    '被暂缓的写入不在任何日志中。如果联系及时恢复，它会交给届时的领导者，并可能覆盖更晚发出的写入。',
+  'step.held-by-leader': '已暂缓：该领导者没有收到多数成员的响应',
+  'step.held-by-follower': '已暂缓：该成员没有收到领导者的消息',
   'step.repeated': '随旧领导者丢失，已重新提议',
   'step.forwarded': '转发给领导者',
   'step.appended': '追加到领导者的日志：第 {index} 条，任期 {term}',
@@ -312,6 +321,8 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'log.next': '领导者接下来发送的位置',
   'log.revision': '修订版本 {revision}',
   'log.earlier': '更早的条目',
+  'log.hidden-earlier': '更早的条目未显示，其中有 {count} 次写入',
+  'log.hidden-later': '更新的条目未显示，其中有 {count} 次写入',
   'log.later': '更新的条目',
   'read.label': '线性一致读的步骤',
   'read.index': '读索引 {index}',
