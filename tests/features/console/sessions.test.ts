@@ -9,7 +9,7 @@ import { after, before, describe, type TestContext, test } from 'node:test';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { SESSION_IDLE_MS } from '../../../src/admin/console/limits.js';
 import { connect } from '../../../src/programs/exports/client.js';
-import { MemberProcess, TestAuthority } from '../../support/harness/index.js';
+import { eventually, MemberProcess, TestAuthority } from '../../support/harness/index.js';
 import { run } from '../ctl/doctor/diagnosis.js';
 import {
   CONSOLE_FLAG,
@@ -99,7 +99,7 @@ describe('sessions', { skip: skipWithoutBrowser }, () => {
     await visit(page, '#/keys?key=/app/a');
     await press(page, 'Edit');
     await page.locator('.cm-content[contenteditable=true]').fill('unsaved');
-    await page.waitForFunction('JSON.stringify(sessionStorage).includes("unsaved")');
+    await eventually(() => page.evaluate<boolean>('JSON.stringify(sessionStorage).includes("unsaved")'));
     await press(other, 'Log out');
     await sees(page, 'You have logged out in every tab of this browser.');
     assert.doesNotMatch(

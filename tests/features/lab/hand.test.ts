@@ -1,7 +1,7 @@
 /** The Lab under a real hand: slow presses on a running cluster, double clicks, a finger and the keyboard. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { skipUnless } from '../../support/harness/index.js';
+import { eventually, skipUnless } from '../../support/harness/index.js';
 import { LabBrowser, type LabOptions, type LabPage, labObstacle } from './page.js';
 
 const obstacle = labObstacle();
@@ -239,7 +239,7 @@ test('another run keeps neither the place in the logs nor the link of the one be
   await other.press('log.earlier');
   await other.press('open-new');
   await other.press('start');
-  await other.page.waitForFunction('location.hash === ""');
+  await eventually(() => other.page.evaluate<boolean>('location.hash === ""'));
   await other.press('open-partition');
   await other.until('caption-bar', 'data-phase', 'ready');
   const last = Math.max(...(await other.members()).map(({ last }) => last));

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { encodeSimLink } from '../../../src/simulation/lab/index.js';
-import { REPOSITORY_ROOT } from '../../support/harness/index.js';
+import { eventually, REPOSITORY_ROOT } from '../../support/harness/index.js';
 import { LabBrowser, type LabPage, labObstacle } from './page.js';
 
 /** Most of it is the member's own code. The limit catches a library that gets in by mistake. */
@@ -204,10 +204,10 @@ test('acting in the past forks, and the old branch stays', { skip }, async () =>
 
 test('a new cluster follows a replayed simulation', { skip }, async () => {
   const lab = await browser.open({ hash: `#${encodeSimLink(7, 0.02, 'test')}` });
-  await lab.page.waitForFunction('!__lab.session.run().canAct');
+  await eventually(() => lab.page.evaluate<boolean>('!__lab.session.run().canAct'));
   await lab.click('open-new');
   await lab.page.getByTestId('new-cluster').locator('button[type="submit"]').click();
-  await lab.page.waitForFunction('__lab.session.run().canAct');
+  await eventually(() => lab.page.evaluate<boolean>('__lab.session.run().canAct'));
   await lab.close();
 });
 

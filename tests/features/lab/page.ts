@@ -7,7 +7,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join, normalize } from 'node:path';
 import { type Browser, type BrowserContext, chromium, type Locator, type Page } from 'playwright-core';
-import { findInPath, REPOSITORY_ROOT } from '../../support/harness/index.js';
+import { eventually, findInPath, REPOSITORY_ROOT } from '../../support/harness/index.js';
 
 const BUNDLE = join(REPOSITORY_ROOT, 'dist', 'lab');
 
@@ -210,7 +210,7 @@ export class LabPage {
   /** Plays the open scenario to its end at once, through its pauses. */
   async rushScenario(): Promise<void> {
     for (;;) {
-      await this.page.waitForFunction('__lab.session.playing()');
+      await eventually(() => this.page.evaluate<boolean>('__lab.session.playing()'));
       await this.page.evaluate('__lab.session.rush()');
       if ((await this.page.getByTestId('caption-bar').getAttribute('data-ended')) === 'true') return;
       await this.click('next');
