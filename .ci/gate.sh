@@ -13,10 +13,7 @@ step_test() {
   npm test -- tests/features/client/ tests/simulated/{scenarios,sim}/ --except=client/faults/
 }
 
-step_style() {
-  node --input-type=module -e "(await import('./scripts/prepare.mjs')).ensureInstalled()"
-  npx --no -- biome check --error-on-warnings .
-}
+step_style() { run check --no-tests; }
 
 # The later commands take one test with real processes from each of the larger extended files.
 step_slow-tests() {

@@ -13,7 +13,7 @@ fresh=$(new_seed)
 run() { npm run --silent "$1" -- "${@:2}"; }
 long() { run test:long "$@"; }
 # These runs are so short that V8's last compiler costs more than it saves, and a second worker would mostly repeat its work.
-briefly() { node --no-turbofan --min-semi-space-size=64 --single-threaded-gc scripts/run.mjs "dist/$1.js" "${@:2}"; }
+briefly() { node --no-turbofan --min-semi-space-size=64 --single-threaded-gc "$1.ts" "${@:2}"; }
 sim() { briefly scripts/sim --seed 1 --workers 1 --seeds "$@"; }
 
 # Runs a command while no other step installs packages.
@@ -87,10 +87,7 @@ need_newer_etcds() {
   QUOIN_ETCD+=:$(get_etcd 3.7)
 }
 
-step_build() {
-  node scripts/package.mjs
-  node --input-type=module -e "(await import('./scripts/prepare.mjs')).ensureCompiled()"
-}
+step_build() { run prepare; }
 
 need_file_tools() {
   need_system

@@ -7,11 +7,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { encodePut, PUT_PATH } from '../src/clients/bench/index.js';
-import { httpGet, MemberProcess, removeDir, tempDir } from '../tests/support/harness/index.js';
-import { grpcFrame, runH2load } from './h2load.js';
-import { runningMs } from './process-usage.js';
-import { formatColumns, median } from './samples.js';
+import { encodePut, PUT_PATH } from '../src/clients/bench/index.ts';
+import { httpGet, MemberProcess, removeDir, tempDir } from '../tests/support/harness/index.ts';
+import { grpcFrame, runH2load } from './h2load.ts';
+import { runningMs } from './process-usage.ts';
+import { formatColumns, median } from './samples.ts';
 
 const { values: flags } = parseArgs({
   options: {

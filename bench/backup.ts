@@ -6,9 +6,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { summarizeAll } from '../src/member/backup/index.js';
-import { FakeBucket, TEST_CREDENTIALS } from '../tests/features/backup/fake-bucket.js';
-import { archiveAt, archived, bytes, clientOf } from '../tests/features/backup/support.js';
+import { summarizeAll } from '../src/member/backup/index.ts';
+import { FakeBucket, TEST_CREDENTIALS } from '../tests/features/backup/fake-bucket.ts';
+import { archiveAt, archived, bytes, clientOf } from '../tests/features/backup/support.ts';
 import {
   ClusterProcess,
   MemberProcess,
@@ -17,9 +17,9 @@ import {
   runCommand,
   sleep,
   tempDir,
-} from '../tests/support/harness/index.js';
-import { memoryOf } from './process-usage.js';
-import { formatColumns, formatRatio, pairedRatio } from './samples.js';
+} from '../tests/support/harness/index.ts';
+import { memoryOf } from './process-usage.ts';
+import { formatColumns, formatRatio, pairedRatio } from './samples.ts';
 
 const { values } = parseArgs({
   options: {

@@ -1,16 +1,16 @@
 /** Quoin's transport without anything behind it, for the servers that Quoin is measured against. */
 import { gunzipSync } from 'node:zlib';
-import { encodeUtf8 } from '../src/base/stdx/index.js';
-import { systemClock } from '../src/host/node/clock.js';
-import { listenClient } from '../src/host/node/net/listener.js';
+import { encodeUtf8 } from '../src/base/stdx/index.ts';
+import { systemClock } from '../src/host/node/clock.ts';
+import { listenClient } from '../src/host/node/net/listener.ts';
 import {
   FlushQueue,
   type MethodHandler,
   RECV_MESSAGE_BYTES_DEFAULT,
   ServerConnection,
   type ServiceTable,
-} from '../src/rpc/transport/index.js';
-import { KeyValue, PutResponse, RangeResponse, ResponseHeader } from '../src/rpc/wire/index.js';
+} from '../src/rpc/transport/index.ts';
+import { KeyValue, PutResponse, RangeResponse, ResponseHeader } from '../src/rpc/wire/index.ts';
 
 export const HEADER = ResponseHeader.create({
   clusterId: 1n << 63n,

@@ -1,10 +1,10 @@
 /** Calls in a closed loop, and what they cost; and many keys put quickly. */
-import { call, Histogram, type LoadConnection, TXN } from '../src/clients/bench/index.js';
-import { PutRequest, RequestOp } from '../src/rpc/wire/index.js';
-import { sleep } from '../tests/support/harness/index.js';
-import type { Contender } from './contender.js';
-import type { Figures } from './paired-loads.js';
-import { cpuSeconds } from './process-usage.js';
+import { call, Histogram, type LoadConnection, TXN } from '../src/clients/bench/index.ts';
+import { PutRequest, RequestOp } from '../src/rpc/wire/index.ts';
+import { sleep } from '../tests/support/harness/index.ts';
+import type { Contender } from './contender.ts';
+import type { Figures } from './paired-loads.ts';
+import { cpuSeconds } from './process-usage.ts';
 
 const CONNECTIONS = 8;
 const SETTLE_MS = 300;

@@ -5,14 +5,14 @@
  * usage: npm run bench -- compaction [--overwrites 300000] [--rounds 3] [--etcd PATH] [--quoin PATH] [--json FILE]
  */
 import { parseArgs } from 'node:util';
-import { encodeUtf8 } from '../src/base/stdx/index.js';
-import { COMPACT, call, callUnary, type LoadConnection, STATUS } from '../src/clients/bench/index.js';
-import { CompactionRequest } from '../src/rpc/wire/index.js';
-import { sleep } from '../tests/support/harness/index.js';
-import { fillWith } from './closed-calls.js';
-import { type Load, measure, report, withPair } from './paired-loads.js';
-import { cpuSeconds } from './process-usage.js';
-import { SteadyPuts } from './steady-puts.js';
+import { encodeUtf8 } from '../src/base/stdx/index.ts';
+import { COMPACT, call, callUnary, type LoadConnection, STATUS } from '../src/clients/bench/index.ts';
+import { CompactionRequest } from '../src/rpc/wire/index.ts';
+import { sleep } from '../tests/support/harness/index.ts';
+import { fillWith } from './closed-calls.ts';
+import { type Load, measure, report, withPair } from './paired-loads.ts';
+import { cpuSeconds } from './process-usage.ts';
+import { SteadyPuts } from './steady-puts.ts';
 
 const { values: flags } = parseArgs({
   options: {

@@ -5,7 +5,7 @@
  */
 import { parseArgs } from 'node:util';
 import type { Page } from 'playwright-core';
-import { connect } from '../src/programs/exports/client.js';
+import { connect } from '../src/programs/exports/client.ts';
 import {
   ConsoleBrowser,
   press,
@@ -13,11 +13,11 @@ import {
   serveConsole,
   skipWithoutBrowser,
   visit,
-} from '../tests/features/console/browser.js';
-import { run } from '../tests/features/ctl/doctor/diagnosis.js';
-import { MemberProcess, removeDir, sleep } from '../tests/support/harness/index.js';
-import { memoryOf, peakBytesSinceLastCall, runningMs } from './process-usage.js';
-import { formatColumns } from './samples.js';
+} from '../tests/features/console/browser.ts';
+import { run } from '../tests/features/ctl/doctor/diagnosis.ts';
+import { MemberProcess, removeDir, sleep } from '../tests/support/harness/index.ts';
+import { memoryOf, peakBytesSinceLastCall, runningMs } from './process-usage.ts';
+import { formatColumns } from './samples.ts';
 
 const { values: flags } = parseArgs({ options: { keys: { type: 'string', default: '200000' } } });
 const KEYS = Number(flags.keys);

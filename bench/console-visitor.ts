@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { yieldProcessor } from './yield-processor.js';
+import { yieldProcessor } from './yield-processor.ts';
 
 const POLL_MS = 500;
 /** The page allows this wait during a search, at the benchmark's rate of puts. */

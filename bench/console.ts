@@ -9,7 +9,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
 import type { Page } from 'playwright-core';
-import { connect } from '../src/programs/exports/client.js';
+import { connect } from '../src/programs/exports/client.ts';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -17,15 +17,15 @@ import {
   sees,
   skipWithoutBrowser,
   visit,
-} from '../tests/features/console/browser.js';
+} from '../tests/features/console/browser.ts';
 import {
   ClusterProcess,
   MemberProcess,
   removeDir,
   sleep,
   WAIT_TIMEOUT_MS,
-} from '../tests/support/harness/index.js';
-import { formatColumns } from './samples.js';
+} from '../tests/support/harness/index.ts';
+import { formatColumns } from './samples.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -166,7 +166,7 @@ async function putFor(client: Client, durationMs: number): Promise<number[]> {
 /** The disk's delays come in bursts, so the percentile is taken over all rounds together. */
 async function measureCost(client: Client, origin: string, token: string): Promise<string[][]> {
   const latencies = { without: [] as number[], with: [] as number[] };
-  const visitor = fork(new URL('./console-visitor.js', import.meta.url), [origin, token]);
+  const visitor = fork(new URL('./console-visitor.ts', import.meta.url), [origin, token]);
   const switchVisitor = (isOn: boolean) => visitor.send(isOn) && once(visitor, 'message');
   // One round warms up both processes.
   await switchVisitor(true);

@@ -1,7 +1,7 @@
 /** A cluster of one program under measurement: real etcd or Quoin, started alike with etcd's flags. */
 import { join } from 'node:path';
-import type { LoadConnection } from '../src/clients/bench/index.js';
-import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
+import type { LoadConnection } from '../src/clients/bench/index.ts';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.ts';
 import {
   ClusterProcess,
   describeExit,
@@ -9,7 +9,7 @@ import {
   removeDir,
   type TestAuthority,
   tempDir,
-} from '../tests/support/harness/index.js';
+} from '../tests/support/harness/index.ts';
 
 /** A member with a large database may need long to stop. */
 const STOP_TIMEOUT_MS = 600_000;

@@ -8,15 +8,15 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findServer } from '../tests/support/harness/index.js';
-import { INCIDENT_ROWS } from './failover/incidents.js';
-import { plotLatency } from './failover/latency-plot.js';
-import { formatTable, hasMissed, type Result, summarize } from './failover/report.js';
-import { ROLLING_RESTART } from './failover/rolling-restart.js';
-import type { Figures, Row, Trace } from './failover/row.js';
-import { STABILITY_ROWS } from './failover/stability.js';
-import { type Entrant, type Layout, withTestbeds } from './failover/testbed.js';
-import { findPrograms } from './paired-loads.js';
+import { findServer } from '../tests/support/harness/index.ts';
+import { INCIDENT_ROWS } from './failover/incidents.ts';
+import { plotLatency } from './failover/latency-plot.ts';
+import { formatTable, hasMissed, type Result, summarize } from './failover/report.ts';
+import { ROLLING_RESTART } from './failover/rolling-restart.ts';
+import type { Figures, Row, Trace } from './failover/row.ts';
+import { STABILITY_ROWS } from './failover/stability.ts';
+import { type Entrant, type Layout, withTestbeds } from './failover/testbed.ts';
+import { findPrograms } from './paired-loads.ts';
 
 const { values: flags } = parseArgs({
   options: {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseH2load } from './h2load.js';
-import { cpuSeconds, machineTicks, memoryOf, parseCpuTicks, stolenPercent } from './process-usage.js';
-import { formatColumns, formatRatio, median, pairedRatio } from './samples.js';
+import { parseH2load } from './h2load.ts';
+import { cpuSeconds, machineTicks, memoryOf, parseCpuTicks, stolenPercent } from './process-usage.ts';
+import { formatColumns, formatRatio, median, pairedRatio } from './samples.ts';
 
 const H2LOAD_OUTPUT = `Application protocol: h2c
 

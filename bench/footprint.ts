@@ -2,11 +2,11 @@
  * The anonymous memory of an empty member at rest, and what each watcher, lease and connection adds to it, beside etcd. Each
  * figure has a member of its own.
  */
-import { type LoadConnection, parseEndpoint } from '../src/clients/bench/index.js';
-import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
-import { findServer, MemberProcess, type Program, removeDir, sleep } from '../tests/support/harness/index.js';
-import { ANY_CERTIFICATE, type Leaked, leakConnections, leakLeases, leakWatchers } from './leaks.js';
-import { memoryOf } from './process-usage.js';
+import { type LoadConnection, parseEndpoint } from '../src/clients/bench/index.ts';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.ts';
+import { findServer, MemberProcess, type Program, removeDir, sleep } from '../tests/support/harness/index.ts';
+import { ANY_CERTIFICATE, type Leaked, leakConnections, leakLeases, leakWatchers } from './leaks.ts';
+import { memoryOf } from './process-usage.ts';
 
 /** Quoin returns its spare memory 20 s after a load. */
 const REST_MS = 35_000;

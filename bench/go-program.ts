@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { REPOSITORY_ROOT, tempDir } from '../tests/support/harness/index.js';
+import { REPOSITORY_ROOT, tempDir } from '../tests/support/harness/index.ts';
 
 const built = new Map<string, string>();
 

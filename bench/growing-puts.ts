@@ -4,7 +4,7 @@
  * To get there sooner they go in transactions of several, and one by one to be measured.
  */
 import { randomFillSync } from 'node:crypto';
-import { ByteWriter, encodeUtf8 } from '../src/base/stdx/index.js';
+import { ByteWriter, encodeUtf8 } from '../src/base/stdx/index.ts';
 import {
   callUnary,
   encodePut,
@@ -12,7 +12,7 @@ import {
   type LoadConnection,
   PUT_PATH,
   TXN,
-} from '../src/clients/bench/index.js';
+} from '../src/clients/bench/index.ts';
 
 const CLIENTS = 64;
 /** Values are cut from so many random bytes, at any offset: more than any window in which repetition would be found. */

@@ -11,9 +11,9 @@ import { readdirSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { COMPACT, call, type LoadConnection, parseEndpoint, STATUS } from '../src/clients/bench/index.js';
-import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
-import { Status } from '../src/rpc/transport/index.js';
+import { COMPACT, call, type LoadConnection, parseEndpoint, STATUS } from '../src/clients/bench/index.ts';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.ts';
+import { Status } from '../src/rpc/transport/index.ts';
 import {
   ClusterProcess,
   findServer,
@@ -21,12 +21,12 @@ import {
   type Program,
   removeDir,
   sleep,
-} from '../tests/support/harness/index.js';
-import { GrowingPuts, type PutFigures } from './growing-puts.js';
-import { memoryOf } from './process-usage.js';
-import { Pulse } from './pulse.js';
-import { formatColumns } from './samples.js';
-import { type Latencies, SteadyPuts } from './steady-puts.js';
+} from '../tests/support/harness/index.ts';
+import { GrowingPuts, type PutFigures } from './growing-puts.ts';
+import { memoryOf } from './process-usage.ts';
+import { Pulse } from './pulse.ts';
+import { formatColumns } from './samples.ts';
+import { type Latencies, SteadyPuts } from './steady-puts.ts';
 
 const { values: flags } = parseArgs({
   options: {

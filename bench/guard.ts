@@ -15,13 +15,13 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { encodeUtf8 } from '../src/base/stdx/index.js';
-import { call, PUT } from '../src/clients/bench/index.js';
-import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
-import { findInPath, findServer } from '../tests/support/harness/index.js';
-import { Contender } from './contender.js';
-import { LARGE_PUTS, LOADS, type LoadTarget } from './loads.js';
-import { formatColumns, median } from './samples.js';
+import { encodeUtf8 } from '../src/base/stdx/index.ts';
+import { call, PUT } from '../src/clients/bench/index.ts';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.ts';
+import { findInPath, findServer } from '../tests/support/harness/index.ts';
+import { Contender } from './contender.ts';
+import { LARGE_PUTS, LOADS, type LoadTarget } from './loads.ts';
+import { formatColumns, median } from './samples.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -54,7 +54,7 @@ const KEY = encodeUtf8('abcdefgh');
 const VALUE = new Uint8Array(256).fill(0x76);
 
 async function startResponder(): Promise<{ readonly target: LoadTarget; readonly child: ChildProcess }> {
-  const program = fileURLToPath(new URL('./responder.js', import.meta.url));
+  const program = fileURLToPath(new URL('./responder.ts', import.meta.url));
   const child = spawn(process.execPath, [program, '0'], { stdio: ['ignore', 'pipe', 'inherit'] });
   const [line] = (await once(createInterface(child.stdout!), 'line')) as [string];
   const port = Number(line.split(':').at(-1));

@@ -13,10 +13,10 @@ import {
   RawClient,
   sleep,
   TestAuthority,
-} from '../tests/support/harness/index.js';
-import type { Contender } from './contender.js';
-import { type Load, measure, report, withPair } from './paired-loads.js';
-import { runningMs } from './process-usage.js';
+} from '../tests/support/harness/index.ts';
+import type { Contender } from './contender.ts';
+import { type Load, measure, report, withPair } from './paired-loads.ts';
+import { runningMs } from './process-usage.ts';
 
 const { values: flags } = parseArgs({
   options: {

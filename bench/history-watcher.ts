@@ -3,11 +3,11 @@
  * twice. Tells when it has reached a revision that it is asked for.
  */
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { ByteReader } from '../src/base/stdx/index.js';
-import { parseEndpoint } from '../src/clients/bench/index.js';
-import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
-import { WatchCreateRequest, WatchRequest } from '../src/rpc/wire/index.js';
-import { yieldProcessor } from './yield-processor.js';
+import { ByteReader } from '../src/base/stdx/index.ts';
+import { parseEndpoint } from '../src/clients/bench/index.ts';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.ts';
+import { WatchCreateRequest, WatchRequest } from '../src/rpc/wire/index.ts';
+import { yieldProcessor } from './yield-processor.ts';
 
 export interface WatchedHistory {
   readonly events: number;

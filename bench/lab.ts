@@ -3,7 +3,7 @@
  *
  * usage: npm run bench -- lab
  */
-import { LabBrowser, type LabPage } from '../tests/features/lab/page.js';
+import { LabBrowser, type LabPage } from '../tests/features/lab/page.ts';
 
 const JUMPS = 20;
 const LONG_RUN_EVENTS = 100_000;

@@ -1,7 +1,7 @@
 /** Clients that make a member hold more and more. Each goes on until it has `countMax`, or is refused. */
-import { CallError, call, callUnary, type LoadConnection, RANGE } from '../src/clients/bench/index.js';
-import { LEASE_METHODS, WATCH } from '../src/clients/client/index.js';
-import { WatchCreateRequest, WatchRequest } from '../src/rpc/wire/index.js';
+import { CallError, call, callUnary, type LoadConnection, RANGE } from '../src/clients/bench/index.ts';
+import { LEASE_METHODS, WATCH } from '../src/clients/client/index.ts';
+import { WatchCreateRequest, WatchRequest } from '../src/rpc/wire/index.ts';
 
 const LEASE_TTL_SECONDS = 1_000_000;
 const LEASE_CALLS_IN_FLIGHT = 1000;

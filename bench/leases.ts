@@ -9,20 +9,20 @@
  *                                [--only healthy|leader-killed] [--quoin-only] [--etcd PATH] [--quoin PATH]
  */
 import { parseArgs } from 'node:util';
-import { call, Histogram } from '../src/clients/bench/index.js';
-import { LEASE_METHODS, MAINTENANCE_METHODS } from '../src/clients/client/index.js';
+import { call, Histogram } from '../src/clients/bench/index.ts';
+import { LEASE_METHODS, MAINTENANCE_METHODS } from '../src/clients/client/index.ts';
 import {
   eventually,
   findServer,
   type MemberProcess,
   sleep,
   withLatency,
-} from '../tests/support/harness/index.js';
-import { type Entrant, type Testbed, withTestbeds } from './failover/testbed.js';
-import { Services } from './leases/services.js';
-import { findPrograms } from './paired-loads.js';
-import { cpuSeconds } from './process-usage.js';
-import { formatColumns } from './samples.js';
+} from '../tests/support/harness/index.ts';
+import { type Entrant, type Testbed, withTestbeds } from './failover/testbed.ts';
+import { Services } from './leases/services.ts';
+import { findPrograms } from './paired-loads.ts';
+import { cpuSeconds } from './process-usage.ts';
+import { formatColumns } from './samples.ts';
 
 const CONNECTIONS = 20;
 const RUNS = ['healthy', 'leader-killed'] as const;

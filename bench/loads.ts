@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { decodeUtf8, EMPTY_BYTES, encodeUtf8, Prng } from '../src/base/stdx/index.js';
+import { decodeUtf8, EMPTY_BYTES, encodeUtf8, Prng } from '../src/base/stdx/index.ts';
 import {
   callUnary,
   encodePut,
@@ -13,7 +13,7 @@ import {
   PUT_PATH,
   RANGE_PATH,
   TXN_PATH,
-} from '../src/clients/bench/index.js';
+} from '../src/clients/bench/index.ts';
 import {
   Compare,
   CompareResult,
@@ -21,12 +21,12 @@ import {
   PutRequest,
   RequestOp,
   TxnRequest,
-} from '../src/rpc/wire/index.js';
-import { sleep } from '../tests/support/harness/index.js';
-import type { Contender } from './contender.js';
-import { goProgram } from './go-program.js';
-import { grpcFrame, type H2loadRun, runH2load } from './h2load.js';
-import { cpuSeconds } from './process-usage.js';
+} from '../src/rpc/wire/index.ts';
+import { sleep } from '../tests/support/harness/index.ts';
+import type { Contender } from './contender.ts';
+import { goProgram } from './go-program.ts';
+import { grpcFrame, type H2loadRun, runH2load } from './h2load.ts';
+import { cpuSeconds } from './process-usage.ts';
 
 /** A server under load. */
 export type LoadTarget = Pick<Contender, 'label' | 'leaderEndpoint' | 'pids' | 'connect'> &
@@ -73,7 +73,7 @@ const LARGE_PUTS_PER_SECOND = 50;
 const LARGE_VALUE_BYTES = 1_000_000;
 const LARGE_CONNECTIONS = 4;
 
-const BENCH_PROGRAM = fileURLToPath(new URL('../src/programs/cmd/quoin-bench.js', import.meta.url));
+const BENCH_PROGRAM = fileURLToPath(new URL('../bin/quoin-bench', import.meta.url));
 
 type RequestKind = 'serializable range' | 'linearizable range' | 'put' | 'compare and put';
 

@@ -6,7 +6,7 @@
  * All clients are in this process and use the same processors as the servers.
  */
 import { parseArgs } from 'node:util';
-import { EMPTY_BYTES, encodeUtf8, Prng } from '../src/base/stdx/index.js';
+import { EMPTY_BYTES, encodeUtf8, Prng } from '../src/base/stdx/index.ts';
 import {
   callUnary,
   encodePut,
@@ -14,10 +14,10 @@ import {
   type LoadConnection,
   PUT_PATH,
   RANGE_PATH,
-} from '../src/clients/bench/index.js';
-import { Status } from '../src/rpc/transport/index.js';
-import { closedLoop, fillWith } from './closed-calls.js';
-import { type Load, measure, report, withPair } from './paired-loads.js';
+} from '../src/clients/bench/index.ts';
+import { Status } from '../src/rpc/transport/index.ts';
+import { closedLoop, fillWith } from './closed-calls.ts';
+import { type Load, measure, report, withPair } from './paired-loads.ts';
 
 const { values: flags } = parseArgs({
   options: {

@@ -12,16 +12,16 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { encodeUtf8 } from '../src/base/stdx/index.js';
-import { call, PUT } from '../src/clients/bench/index.js';
-import { LAST_RELEASE, releasedProgram } from '../tests/faults/robustness/released-program.js';
-import { Collector } from '../tests/features/diagnostics/collector.js';
-import { findServer, sleep, tempDir } from '../tests/support/harness/index.js';
-import { Contender } from './contender.js';
-import { grpcFrame, runH2load } from './h2load.js';
-import { requestOf } from './loads.js';
-import { runningMs } from './process-usage.js';
-import { formatColumns, formatRatio, median, pairedRatio } from './samples.js';
+import { encodeUtf8 } from '../src/base/stdx/index.ts';
+import { call, PUT } from '../src/clients/bench/index.ts';
+import { LAST_RELEASE, releasedProgram } from '../tests/faults/robustness/released-program.ts';
+import { Collector } from '../tests/features/diagnostics/collector.ts';
+import { findServer, sleep, tempDir } from '../tests/support/harness/index.ts';
+import { Contender } from './contender.ts';
+import { grpcFrame, runH2load } from './h2load.ts';
+import { requestOf } from './loads.ts';
+import { runningMs } from './process-usage.ts';
+import { formatColumns, formatRatio, median, pairedRatio } from './samples.ts';
 
 const { values: flags } = parseArgs({
   options: {

@@ -1,9 +1,9 @@
 /** Loads that real etcd and Quoin get in turn, round by round, and the table of what came of them. */
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findEtcdProgram, findServer, type TestAuthority } from '../tests/support/harness/index.js';
-import { Contender } from './contender.js';
-import { formatColumns, formatRatio, median, pairedRatio } from './samples.js';
+import { findEtcdProgram, findServer, type TestAuthority } from '../tests/support/harness/index.ts';
+import { Contender } from './contender.ts';
+import { formatColumns, formatRatio, median, pairedRatio } from './samples.ts';
 
 export type Figures = Readonly<Record<string, number>>;
 

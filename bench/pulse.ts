@@ -3,9 +3,9 @@
  * but the server's event loop can hold it up.
  */
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { encodeUtf8 } from '../src/base/stdx/index.js';
-import { encodeRange, parseEndpoint, RANGE_PATH } from '../src/clients/bench/index.js';
-import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
+import { encodeUtf8 } from '../src/base/stdx/index.ts';
+import { encodeRange, parseEndpoint, RANGE_PATH } from '../src/clients/bench/index.ts';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.ts';
 
 const PERIOD_MS = 2;
 

@@ -7,19 +7,19 @@
  */
 
 import { parseArgs } from 'node:util';
-import { findServer } from '../tests/support/harness/index.js';
-import type { Entrant } from './failover/testbed.js';
-import { addFigures, findPrograms, report, type Samples } from './paired-loads.js';
-import { accept } from './recovery/accept.js';
-import { cold } from './recovery/cold.js';
-import { crowd } from './recovery/crowd.js';
-import { log } from './recovery/log.js';
-import { logins } from './recovery/logins.js';
-import { names } from './recovery/names.js';
-import { resumedWatches } from './recovery/resumed-watches.js';
-import type { Situation } from './recovery/situation.js';
-import { tls } from './recovery/tls.js';
-import { median, pairedRatio } from './samples.js';
+import { findServer } from '../tests/support/harness/index.ts';
+import type { Entrant } from './failover/testbed.ts';
+import { addFigures, findPrograms, report, type Samples } from './paired-loads.ts';
+import { accept } from './recovery/accept.ts';
+import { cold } from './recovery/cold.ts';
+import { crowd } from './recovery/crowd.ts';
+import { log } from './recovery/log.ts';
+import { logins } from './recovery/logins.ts';
+import { names } from './recovery/names.ts';
+import { resumedWatches } from './recovery/resumed-watches.ts';
+import type { Situation } from './recovery/situation.ts';
+import { tls } from './recovery/tls.ts';
+import { median, pairedRatio } from './samples.ts';
 
 function canPlay({ name, whyNot }: Situation): boolean {
   const reason = whyNot?.();

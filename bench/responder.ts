@@ -2,10 +2,10 @@
  * A server that answers every range and put at once with the same bytes: what is measured against it is the load
  * generator (and the transport), not a store.
  *
- * usage: node dist/bench/responder.js PORT
+ * usage: node bench/responder.ts PORT
  */
-import { PUT_PATH, RANGE_PATH } from '../src/clients/bench/index.js';
-import { answering, PUT_RESPONSE, RANGE_RESPONSE, serveBare } from './bare-server.js';
+import { PUT_PATH, RANGE_PATH } from '../src/clients/bench/index.ts';
+import { answering, PUT_RESPONSE, RANGE_RESPONSE, serveBare } from './bare-server.ts';
 
 const services = new Map([
   [RANGE_PATH, answering(RANGE_RESPONSE)],

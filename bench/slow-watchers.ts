@@ -5,9 +5,9 @@
  */
 import { connect, type Socket } from 'node:net';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { encodeUtf8 } from '../src/base/stdx/index.js';
-import { WatchCreateRequest, WatchRequest } from '../src/rpc/wire/index.js';
-import { yieldProcessor } from './yield-processor.js';
+import { encodeUtf8 } from '../src/base/stdx/index.ts';
+import { WatchCreateRequest, WatchRequest } from '../src/rpc/wire/index.ts';
+import { yieldProcessor } from './yield-processor.ts';
 
 function header(name: string, value: string): Uint8Array {
   // A literal that is not indexed (RFC 7541, section 6.2.2); both lengths are below 127.

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { closeSync, openSync, readdirSync, statSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Prng } from '../src/base/stdx/index.js';
+import { Prng } from '../src/base/stdx/index.ts';
 import {
   ClusterProcess,
   call,
@@ -18,7 +18,7 @@ import {
   RawClient,
   revisionNow,
   sleep,
-} from '../tests/support/harness/index.js';
+} from '../tests/support/harness/index.ts';
 
 const { values: flags, positionals } = parseArgs({
   allowPositionals: true,

@@ -3,16 +3,16 @@
  * counts from that time, so that a pause of the server is seen by all puts that fell into it.
  */
 
-import { encodeUtf8 } from '../src/base/stdx/index.js';
+import { encodeUtf8 } from '../src/base/stdx/index.ts';
 import {
   encodePut,
   Histogram,
   type LoadConnection,
   type Metadata,
   PUT_PATH,
-} from '../src/clients/bench/index.js';
-import { Status } from '../src/rpc/transport/index.js';
-import { sleep } from '../tests/support/harness/index.js';
+} from '../src/clients/bench/index.ts';
+import { Status } from '../src/rpc/transport/index.ts';
+import { sleep } from '../tests/support/harness/index.ts';
 
 const STEADY_VALUE_BYTES = 256;
 const STEADY_KEYS = 10_000;

@@ -13,14 +13,14 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { benchCloud } from './cloud/command.js';
-import { hasFailed, steadyFigures } from './steady/figures.js';
-import { DEFAULT_LOADS, LOADS, type Load, SEED } from './steady/loads.js';
-import { measureSteady } from './steady/measure.js';
-import { plotSteady } from './steady/plots.js';
-import { findContenders } from './steady/programs.js';
-import { formatReport, formatRun } from './steady/report.js';
-import { readRuns } from './steady/runs.js';
+import { benchCloud } from './cloud/command.ts';
+import { hasFailed, steadyFigures } from './steady/figures.ts';
+import { DEFAULT_LOADS, LOADS, type Load, SEED } from './steady/loads.ts';
+import { measureSteady } from './steady/measure.ts';
+import { plotSteady } from './steady/plots.ts';
+import { findContenders } from './steady/programs.ts';
+import { formatReport, formatRun } from './steady/report.ts';
+import { readRuns } from './steady/runs.ts';
 
 const isCloud = process.argv.includes('--cloud');
 const { values: flags } = parseArgs({

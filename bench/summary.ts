@@ -9,11 +9,11 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { tempDir } from '../tests/support/harness/index.js';
-import { describeMachine, machineTicks, stolenPercent } from './process-usage.js';
-import { findProgram } from './steady/programs.js';
-import { PARTS, type Part } from './summary/parts.js';
-import { formatSummary, type Saved, samplesOf } from './summary/table.js';
+import { tempDir } from '../tests/support/harness/index.ts';
+import { describeMachine, machineTicks, stolenPercent } from './process-usage.ts';
+import { findProgram } from './steady/programs.ts';
+import { PARTS, type Part } from './summary/parts.ts';
+import { formatSummary, type Saved, samplesOf } from './summary/table.ts';
 
 const { values: flags, positionals: extraFlags } = parseArgs({
   allowPositionals: true,
@@ -36,7 +36,7 @@ function partOf(name: string): Part {
 
 /** Returns whether it succeeded. A process group and a temporary folder keep an interrupted one from leaving members or data. */
 async function run(program: string, args: readonly string[]): Promise<boolean> {
-  const path = fileURLToPath(new URL(`${program}.js`, import.meta.url));
+  const path = fileURLToPath(new URL(`${program}.ts`, import.meta.url));
   const env = { ...process.env, TMPDIR: tempDir('summary') };
   const child = spawn(process.execPath, [path, ...args], { detached: true, env, stdio: ['ignore', 2, 2] });
   const killGroup = (): void => {

@@ -6,24 +6,24 @@
  *                               [--rounds 3] [--round-ms 120] [--max RATIO] [--json FILE]
  */
 import { writeFileSync } from 'node:fs';
-import { describeMachine } from './process-usage.js';
-import { findContenders, type Program } from './steady/programs.js';
-import { authGroups } from './sweep/auth.js';
-import { connectionGroups } from './sweep/connections.js';
-import { flags } from './sweep/flags.js';
-import { httpRows } from './sweep/http.js';
-import { leaseRows } from './sweep/leases.js';
-import { longKeyRows } from './sweep/long-keys.js';
-import { joinGroup, restartRows, statusRows } from './sweep/maintenance.js';
-import { measureGroup } from './sweep/measure.js';
-import { proxyRows } from './sweep/proxy.js';
-import { readRows } from './sweep/reads.js';
-import { formatCounts, formatHead, formatResult, type Result } from './sweep/report.js';
-import type { Group } from './sweep/row.js';
-import { fillStore } from './sweep/store.js';
-import { toolRows } from './sweep/tools.js';
-import { watchRows } from './sweep/watches.js';
-import { writeRows } from './sweep/writes.js';
+import { describeMachine } from './process-usage.ts';
+import { findContenders, type Program } from './steady/programs.ts';
+import { authGroups } from './sweep/auth.ts';
+import { connectionGroups } from './sweep/connections.ts';
+import { flags } from './sweep/flags.ts';
+import { httpRows } from './sweep/http.ts';
+import { leaseRows } from './sweep/leases.ts';
+import { longKeyRows } from './sweep/long-keys.ts';
+import { joinGroup, restartRows, statusRows } from './sweep/maintenance.ts';
+import { measureGroup } from './sweep/measure.ts';
+import { proxyRows } from './sweep/proxy.ts';
+import { readRows } from './sweep/reads.ts';
+import { formatCounts, formatHead, formatResult, type Result } from './sweep/report.ts';
+import type { Group } from './sweep/row.ts';
+import { fillStore } from './sweep/store.ts';
+import { toolRows } from './sweep/tools.ts';
+import { watchRows } from './sweep/watches.ts';
+import { writeRows } from './sweep/writes.ts';
 
 async function wantedGroups(): Promise<Group[]> {
   const groups: Group[] = [

@@ -1,11 +1,11 @@
 /** The comparison as a table for people and as JSON for scripts. */
 import { cpus, totalmem } from 'node:os';
-import { call, STATUS } from '../src/clients/bench/index.js';
-import type { Contender } from './contender.js';
-import type { LoadResult } from './loads.js';
-import { plotBars } from './plot.js';
-import { memoryOf } from './process-usage.js';
-import { formatColumns, formatRatio, median, pairedRatio } from './samples.js';
+import { call, STATUS } from '../src/clients/bench/index.ts';
+import type { Contender } from './contender.ts';
+import type { LoadResult } from './loads.ts';
+import { plotBars } from './plot.ts';
+import { memoryOf } from './process-usage.ts';
+import { formatColumns, formatRatio, median, pairedRatio } from './samples.ts';
 
 /** The rounds' results of one load: the first contender's and the second's, in pairs. */
 export interface LoadSamples {

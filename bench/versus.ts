@@ -15,11 +15,11 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { encodeUtf8, equalBytes } from '../src/base/stdx/index.js';
-import { call, PUT, RANGE } from '../src/clients/bench/index.js';
-import { findEtcdProgram, findInPath, findServer, TestAuthority } from '../tests/support/harness/index.js';
-import { Contender } from './contender.js';
-import { GO_LOADS, LARGE_PUTS, LOADS, type Load } from './loads.js';
+import { encodeUtf8, equalBytes } from '../src/base/stdx/index.ts';
+import { call, PUT, RANGE } from '../src/clients/bench/index.ts';
+import { findEtcdProgram, findInPath, findServer, TestAuthority } from '../tests/support/harness/index.ts';
+import { Contender } from './contender.ts';
+import { GO_LOADS, LARGE_PUTS, LOADS, type Load } from './loads.ts';
 import {
   formatVersus,
   type LoadSamples,
@@ -27,7 +27,7 @@ import {
   plotVersus,
   processFigures,
   toJson,
-} from './versus-report.js';
+} from './versus-report.ts';
 
 const KEY = encodeUtf8('abcdefgh');
 const VALUE = new Uint8Array(256).fill(0x76);

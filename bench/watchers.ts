@@ -14,16 +14,16 @@ import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { encodeUtf8 } from '../src/base/stdx/index.js';
-import { encodePut, type LoadConnection, PUT_PATH, parseEndpoint } from '../src/clients/bench/index.js';
-import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
-import { Status } from '../src/rpc/transport/index.js';
-import { findServer, MemberProcess, type Program, removeDir, sleep } from '../tests/support/harness/index.js';
-import { type WatchedHistory, watchHistory } from './history-watcher.js';
-import { cpuSeconds, memoryOf } from './process-usage.js';
-import { formatColumns, median } from './samples.js';
-import { SlowWatchers } from './slow-watchers.js';
-import { type Latencies, SteadyPuts } from './steady-puts.js';
+import { encodeUtf8 } from '../src/base/stdx/index.ts';
+import { encodePut, type LoadConnection, PUT_PATH, parseEndpoint } from '../src/clients/bench/index.ts';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.ts';
+import { Status } from '../src/rpc/transport/index.ts';
+import { findServer, MemberProcess, type Program, removeDir, sleep } from '../tests/support/harness/index.ts';
+import { type WatchedHistory, watchHistory } from './history-watcher.ts';
+import { cpuSeconds, memoryOf } from './process-usage.ts';
+import { formatColumns, median } from './samples.ts';
+import { SlowWatchers } from './slow-watchers.ts';
+import { type Latencies, SteadyPuts } from './steady-puts.ts';
 
 const { values: flags } = parseArgs({
   options: {

@@ -1,8 +1,8 @@
 /** The reference of the v3 RPCs and their fields, for `npm run reference`. The descriptions are the comments in `proto`. */
 import { join } from 'node:path';
 import protobuf, { type Enum, type Field, type Method, type Service, type Type } from 'protobufjs';
-import { RPC_METHODS } from '../src/rpc/wire/index.js';
-import { GENERATED, table } from './reference-pages.js';
+import { RPC_METHODS } from '../src/rpc/wire/index.ts';
+import { GENERATED, table } from './reference-pages.ts';
 
 const FILES = ['rpc.proto', 'v3lock.proto', 'v3election.proto'];
 const PACKAGES = ['etcdserverpb', 'v3lockpb', 'v3electionpb'];

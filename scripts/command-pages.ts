@@ -1,9 +1,9 @@
 /** The references of `quoinctl` and `quoinutl`, made from their help, for `npm run reference`. */
-import { CATALOG as CTL_COMMANDS } from '../src/programs/ctl/catalog.js';
-import { commandHelp, overview as ctlOverview, globalHelp } from '../src/programs/ctl/help.js';
-import { CATALOG as UTL_COMMANDS } from '../src/programs/utl/catalog.js';
-import { usageOf, overview as utlOverview } from '../src/programs/utl/help.js';
-import { GENERATED } from './reference-pages.js';
+import { CATALOG as CTL_COMMANDS } from '../src/programs/ctl/catalog.ts';
+import { commandHelp, overview as ctlOverview, globalHelp } from '../src/programs/ctl/help.ts';
+import { CATALOG as UTL_COMMANDS } from '../src/programs/utl/catalog.ts';
+import { usageOf, overview as utlOverview } from '../src/programs/utl/help.ts';
+import { GENERATED } from './reference-pages.ts';
 
 const block = (text: string): string => `\`\`\`text\n${text.trim()}\n\`\`\``;
 

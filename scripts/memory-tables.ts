@@ -1,10 +1,10 @@
 /** Fills the manual's tables of memory limits from the plan, for `npm run reference`. Their headings name the sizes. */
-import { heapWantedFor, type MemoryPlan, memoryPlan } from '../src/base/memory/index.js';
-import { systemClock } from '../src/host/node/clock.js';
-import { PLAIN_BYTES, SECURE_BYTES } from '../src/host/node/net/open-connections.js';
-import { Traffic } from '../src/member/api/index.js';
-import { snapshotStreamsFor } from '../src/member/api/v3/maintenance/snapshot.js';
-import { LEASE_BYTES } from '../src/member/server/maintenance/memory-budget.js';
+import { heapWantedFor, type MemoryPlan, memoryPlan } from '../src/base/memory/index.ts';
+import { systemClock } from '../src/host/node/clock.ts';
+import { PLAIN_BYTES, SECURE_BYTES } from '../src/host/node/net/open-connections.ts';
+import { Traffic } from '../src/member/api/index.ts';
+import { snapshotStreamsFor } from '../src/member/api/v3/maintenance/snapshot.ts';
+import { LEASE_BYTES } from '../src/member/server/maintenance/memory-budget.ts';
 
 export const PAGES = ['docs/reference/memory.md', 'docs/design/memory.md'];
 

@@ -7,12 +7,12 @@
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Comparison, Difference } from '../tests/support/fixtures/raft/interaction/index.js';
+import type { Comparison, Difference } from '../tests/support/fixtures/raft/interaction/index.ts';
 import {
   replayScript,
   rewriteScript,
   SCRIPT_KINDS,
-} from '../tests/support/fixtures/raft/interaction/index.js';
+} from '../tests/support/fixtures/raft/interaction/index.ts';
 
 function printDifference({ line, command, expected, actual }: Difference): void {
   console.log(`  line ${line}: ${command}`);

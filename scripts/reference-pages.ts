@@ -1,11 +1,11 @@
 /** The references of the server's flags and metrics, for `npm run reference`. */
 
-import type { FlagSpec } from '../src/base/flags/go-flags.js';
-import { groupItems } from '../src/base/flags/help-groups.js';
-import { SERVER_FLAGS } from '../src/host/config/flags/server-flags.js';
-import { writeAuditMetrics } from '../src/host/embed/audit.js';
-import { writeBackupMetrics } from '../src/host/embed/backup/member-backup.js';
-import { writeStandbyMetrics } from '../src/host/embed/backup/standby-server.js';
+import type { FlagSpec } from '../src/base/flags/go-flags.ts';
+import { groupItems } from '../src/base/flags/help-groups.ts';
+import { SERVER_FLAGS } from '../src/host/config/flags/server-flags.ts';
+import { writeAuditMetrics } from '../src/host/embed/audit.ts';
+import { writeBackupMetrics } from '../src/host/embed/backup/member-backup.ts';
+import { writeStandbyMetrics } from '../src/host/embed/backup/standby-server.ts';
 import {
   CallMetrics,
   writeAnonymousMemoryMetrics,
@@ -13,11 +13,11 @@ import {
   writeConditionMetrics,
   writeHostMetrics,
   writeMemberMetrics,
-} from '../src/member/api/index.js';
-import { Exposition, type Labels } from '../src/member/api/metrics/exposition.js';
-import type { Condition } from '../src/member/lifecycle/index.js';
-import { FLAG_GROUPS } from '../src/programs/cmd/server-help.js';
-import { RPC_METHODS } from '../src/rpc/wire/index.js';
+} from '../src/member/api/index.ts';
+import { Exposition, type Labels } from '../src/member/api/metrics/exposition.ts';
+import type { Condition } from '../src/member/lifecycle/index.ts';
+import { FLAG_GROUPS } from '../src/programs/cmd/server-help.ts';
+import { RPC_METHODS } from '../src/rpc/wire/index.ts';
 
 export const GENERATED = 'This page is generated from the source by `npm run reference`.';
 const OWN_MARK = ' Quoin only.';

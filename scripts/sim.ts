@@ -14,17 +14,17 @@
 
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { encodeSimLink } from '../src/simulation/lab/index.js';
-import { type SimulationResult, simulate } from '../src/simulation/sim/index.js';
-import { recordedRuns } from '../tests/simulated/sim/all-mutants.js';
-import { simulateBackup } from '../tests/simulated/sim/backup/backup-run.js';
-import { coldReads } from '../tests/simulated/sim/cold-reads.js';
-import { environment } from '../tests/simulated/sim/environment.js';
-import { simulateFailover } from '../tests/simulated/sim/failover/failover-run.js';
-import { simulateLatency } from '../tests/simulated/sim/latency/latency-run.js';
-import { parseSimOptions, type SimOptions } from './simulator/options.js';
-import { count, noTotals, reportTotals } from './simulator/totals.js';
-import { runWorkers } from './simulator/workers.js';
+import { encodeSimLink } from '../src/simulation/lab/index.ts';
+import { type SimulationResult, simulate } from '../src/simulation/sim/index.ts';
+import { recordedRuns } from '../tests/simulated/sim/all-mutants.ts';
+import { simulateBackup } from '../tests/simulated/sim/backup/backup-run.ts';
+import { coldReads } from '../tests/simulated/sim/cold-reads.ts';
+import { environment } from '../tests/simulated/sim/environment.ts';
+import { simulateFailover } from '../tests/simulated/sim/failover/failover-run.ts';
+import { simulateLatency } from '../tests/simulated/sim/latency/latency-run.ts';
+import { parseSimOptions, type SimOptions } from './simulator/options.ts';
+import { count, noTotals, reportTotals } from './simulator/totals.ts';
+import { runWorkers } from './simulator/workers.ts';
 
 /** One run. */
 interface Job {

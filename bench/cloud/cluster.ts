@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { call, type LoadConnection, RANGE } from '../../src/clients/bench/index.js';
-import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
+import { call, type LoadConnection, RANGE } from '../../src/clients/bench/index.ts';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.ts';
 import {
   ClusterProcess,
   describeExit,
@@ -11,11 +11,11 @@ import {
   freePort,
   type MemberProcess,
   type Program,
-} from '../../tests/support/harness/index.js';
-import { cpuSeconds } from '../process-usage.js';
-import { launcherOf, makeDisks } from './disks.js';
-import type { LinkCommand } from './links.js';
-import type { Plan } from './runs.js';
+} from '../../tests/support/harness/index.ts';
+import { cpuSeconds } from '../process-usage.ts';
+import { launcherOf, makeDisks } from './disks.ts';
+import type { LinkCommand } from './links.ts';
+import type { Plan } from './runs.ts';
 
 /** `etcd` is real etcd whichever the contender is. */
 type Kind = 'contender' | 'etcd';
@@ -52,7 +52,7 @@ export class Cluster {
 
   constructor(plan: Plan) {
     this.#plan = plan;
-    this.#links = new Worker(join(import.meta.dirname, 'links.js'), { workerData: plan.setting.roundTripMs });
+    this.#links = new Worker(join(import.meta.dirname, 'links.ts'), { workerData: plan.setting.roundTripMs });
   }
 
   get leader(): MemberProcess {

@@ -3,12 +3,12 @@ import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findContenders, findProgram } from '../steady/programs.js';
-import { loadsOf } from './loads.js';
-import { measureRun } from './measure.js';
-import { cloudObstacle } from './obstacle.js';
-import { describeDisks, describeFailure, formatReport } from './report.js';
-import { DISK_MODELS, hasFailed, REPORT_FILE, readRuns, type Setting, saveRun } from './runs.js';
+import { findContenders, findProgram } from '../steady/programs.ts';
+import { loadsOf } from './loads.ts';
+import { measureRun } from './measure.ts';
+import { cloudObstacle } from './obstacle.ts';
+import { describeDisks, describeFailure, formatReport } from './report.ts';
+import { DISK_MODELS, hasFailed, REPORT_FILE, readRuns, type Setting, saveRun } from './runs.ts';
 
 function readFlags() {
   return parseArgs({

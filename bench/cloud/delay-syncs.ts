@@ -1,7 +1,7 @@
 /**
  * A launcher that delays each fsync, fdatasync and positioned `O_DSYNC` write of a program by the same time, also if they overlap.
  *
- * usage: node delay-syncs.js MILLISECONDS syncs|syncs-and-writes PROGRAM ARGUMENTS...
+ * usage: node delay-syncs.ts MILLISECONDS syncs|syncs-and-writes PROGRAM ARGUMENTS...
  *
  * It installs a seccomp filter, hands the filter's notifications to a second process, and becomes the program (seccomp_unotify(2)).
  * strace cannot do this: it selects calls by path, and LMDB writes one file through descriptors with and without `O_DSYNC`.
@@ -9,7 +9,7 @@
 import { spawn } from 'node:child_process';
 import { constants, readFileSync } from 'node:fs';
 import koffi from 'koffi';
-import { check } from '../../tests/faults/power/machine/kernel.js';
+import { check } from '../../tests/faults/power/machine/kernel.ts';
 
 /** The numbers of fsync and fdatasync, and of pwrite64, pwritev and pwritev2. */
 const CALLS =

@@ -3,11 +3,11 @@ import { execFile } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { startFuseServer } from '../../tests/faults/power/machine/fuse.js';
-import { attachLoop, mount } from '../../tests/faults/power/machine/kernel.js';
-import type { Program } from '../../tests/support/harness/index.js';
-import { DELAY_SYNCS } from './obstacle.js';
-import type { Setting } from './runs.js';
+import { startFuseServer } from '../../tests/faults/power/machine/fuse.ts';
+import { attachLoop, mount } from '../../tests/faults/power/machine/kernel.ts';
+import type { Program } from '../../tests/support/harness/index.ts';
+import { DELAY_SYNCS } from './obstacle.ts';
+import type { Setting } from './runs.ts';
 
 /** Nothing is left for the kernel to initialize during the run. The journal is zeros already. */
 const MKFS_FLAGS = '-qF -b 4096 -m 0 -N 2048 -J size=32 -E nodiscard,lazy_itable_init=0,lazy_journal_init=1';
@@ -19,7 +19,7 @@ export async function makeDisks(
   { disks, flushMs }: Setting,
 ): Promise<string[]> {
   const paths = Array.from({ length: count }, (_, i) => join(folder, `disk${i}`));
-  const server = join(import.meta.dirname, 'serve-volume.js');
+  const server = join(import.meta.dirname, 'serve-volume.ts');
   const volumes = disks === 'volume' ? paths : [];
   const servers = await Promise.all(volumes.map((_, i) => startFuseServer(server, `${flushMs}`, `${i + 1}`)));
   mount('cloud', folder, 'tmpfs');

@@ -1,14 +1,14 @@
 /** What happens to a cluster while the open loop runs. Each event returns its own figures. */
-import { PUT, TXN } from '../../src/clients/bench/index.js';
-import { LEASE_METHODS, LOCK_METHODS } from '../../src/clients/client/index.js';
-import { type Client, connect } from '../../src/programs/exports/client.js';
-import { Compare, CompareTarget, PutRequest, RequestOp } from '../../src/rpc/wire/index.js';
-import { eventually, type MemberProcess } from '../../tests/support/harness/index.js';
-import type { Figures } from '../paired-loads.js';
-import { fill } from '../recovery/fill.js';
-import type { Cluster } from './cluster.js';
-import type { Setting } from './runs.js';
-import { type Traffic, VALUE } from './traffic.js';
+import { PUT, TXN } from '../../src/clients/bench/index.ts';
+import { LEASE_METHODS, LOCK_METHODS } from '../../src/clients/client/index.ts';
+import { type Client, connect } from '../../src/programs/exports/client.ts';
+import { Compare, CompareTarget, PutRequest, RequestOp } from '../../src/rpc/wire/index.ts';
+import { eventually, type MemberProcess } from '../../tests/support/harness/index.ts';
+import type { Figures } from '../paired-loads.ts';
+import { fill } from '../recovery/fill.ts';
+import type { Cluster } from './cluster.ts';
+import type { Setting } from './runs.ts';
+import { type Traffic, VALUE } from './traffic.ts';
 
 export interface Scene {
   readonly setting: Setting;

@@ -2,13 +2,13 @@
  * Clients that each grant many leases and renew them on one stream, as etcd's Go client does. With a stream for each lease, as in
  * `npm run bench -- leases`, etcd's followers can forward thousands of renewals at once, and the run would measure the relays.
  */
-import { call, type LoadStream } from '../../src/clients/bench/index.js';
-import { KEEP_ALIVE, LEASE_METHODS } from '../../src/clients/client/index.js';
-import { LeaseKeepAliveRequest } from '../../src/rpc/wire/index.js';
-import { type MemberProcess, sleep } from '../../tests/support/harness/index.js';
-import type { Figures } from '../paired-loads.js';
-import type { Scene } from './events.js';
-import { TIMEOUT_MS } from './traffic.js';
+import { call, type LoadStream } from '../../src/clients/bench/index.ts';
+import { KEEP_ALIVE, LEASE_METHODS } from '../../src/clients/client/index.ts';
+import { LeaseKeepAliveRequest } from '../../src/rpc/wire/index.ts';
+import { type MemberProcess, sleep } from '../../tests/support/harness/index.ts';
+import type { Figures } from '../paired-loads.ts';
+import type { Scene } from './events.ts';
+import { TIMEOUT_MS } from './traffic.ts';
 
 const [HOLDERS, LEASES_PER_HOLDER] = [100, 100];
 const GRANTS_AT_ONCE = 4;

@@ -1,8 +1,8 @@
 /** The loads of `--cloud`, by name. */
-import type { Figures } from '../paired-loads.js';
-import type { Layout } from './cluster.js';
-import * as events from './events.js';
-import { holdLeases } from './leases.js';
+import type { Figures } from '../paired-loads.ts';
+import type { Layout } from './cluster.ts';
+import * as events from './events.ts';
+import { holdLeases } from './leases.ts';
 
 export interface Load extends Layout {
   readonly name: string;

@@ -6,10 +6,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { ISOLATED } from '../../tests/faults/power/machine/obstacle.js';
-import { removeDir, tempDir } from '../../tests/support/harness/index.js';
-import { describeMachine, machineTicks, stolenPercent } from '../process-usage.js';
-import type { Outcome, Plan, Run } from './runs.js';
+import { ISOLATED } from '../../tests/faults/power/machine/obstacle.ts';
+import { removeDir, tempDir } from '../../tests/support/harness/index.ts';
+import { describeMachine, machineTicks, stolenPercent } from '../process-usage.ts';
+import type { Outcome, Plan, Run } from './runs.ts';
 
 /** For the start, the warm-up and the event. Each megabyte of the store adds a second. */
 const SPARE_SECONDS = 90;
@@ -17,7 +17,7 @@ const SPARE_SECONDS = 90;
 async function playIsolated(plan: Plan): Promise<Outcome> {
   const folder = tempDir('cloud');
   const limitSeconds = SPARE_SECONDS + plan.setting.seconds + plan.setting.megabytes;
-  const worker = [process.execPath, join(import.meta.dirname, 'worker.js'), folder, JSON.stringify(plan)];
+  const worker = [process.execPath, join(import.meta.dirname, 'worker.ts'), folder, JSON.stringify(plan)];
   // In the terminal's process group, Ctrl-C would reach the members first, and be saved as their failure.
   const child = spawn('setpriv', [...ISOLATED, ...worker], {
     detached: true,

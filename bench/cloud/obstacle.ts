@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { fileSystemObstacle, machineObstacle } from '../../tests/faults/power/machine/obstacle.js';
-import type { Setting } from './runs.js';
+import { fileSystemObstacle, machineObstacle } from '../../tests/faults/power/machine/obstacle.ts';
+import type { Setting } from './runs.ts';
 
-export const DELAY_SYNCS = fileURLToPath(import.meta.resolve('./delay-syncs.js'));
+export const DELAY_SYNCS = fileURLToPath(import.meta.resolve('./delay-syncs.ts'));
 
 export function seccompObstacle(): string | undefined {
   if (process.arch !== 'x64' && process.arch !== 'arm64') return 'they need x64 or arm64';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatReport } from './report.js';
-import type { Outcome, Run } from './runs.js';
+import { formatReport } from './report.ts';
+import type { Outcome, Run } from './runs.ts';
 
 function run(load: string, contender: string, outcome: Partial<Outcome>, flushMs = 4): Run {
   const setting = { load, disks: 'volume', flushMs, roundTripMs: 2, seconds: 6, megabytes: 30 } as const;

@@ -1,6 +1,6 @@
 /** The runs as Markdown, with a table for each kind of disk. */
-import { median } from '../samples.js';
-import { hasFailed, type Latency, type Run, type Setting } from './runs.js';
+import { median } from '../samples.ts';
+import { hasFailed, type Latency, type Run, type Setting } from './runs.ts';
 
 const PERCENTILES = ['p50', 'p99', 'max'] as const;
 const KINDS = ['put', 'get', 'grant'];

@@ -1,8 +1,8 @@
 /** What one run is asked to do, and what comes of it. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Figures } from '../paired-loads.js';
-import type { Program } from '../steady/programs.js';
+import type { Figures } from '../paired-loads.ts';
+import type { Program } from '../steady/programs.ts';
 
 export const DISK_MODELS = ['volume', 'equal-syncs'] as const;
 

@@ -1,6 +1,6 @@
 /** A program that serves one cloud volume from memory over FUSE. Its arguments are the milliseconds of a flush, and a seed. */
-import { Prng } from '../../src/base/stdx/prng.js';
-import { serveFiles } from '../../tests/faults/power/machine/fuse.js';
+import { Prng } from '../../src/base/stdx/prng.ts';
+import { serveFiles } from '../../tests/faults/power/machine/fuse.ts';
 
 /** Only the pages that are written take memory. */
 const VOLUME_BYTES = 2 ** 32;

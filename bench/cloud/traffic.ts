@@ -1,13 +1,13 @@
 /** Clients on all members. They never retry, and their latencies are kept apart by the role of their member when the load began. */
 import { randomBytes } from 'node:crypto';
-import { ByteWriter } from '../../src/base/stdx/index.js';
-import { Prng } from '../../src/base/stdx/prng.js';
-import { callUnary, Histogram, PUT, RANGE } from '../../src/clients/bench/index.js';
-import type { Method } from '../../src/clients/client/index.js';
-import { type MemberProcess, sleep } from '../../tests/support/harness/index.js';
-import { sleepUntil } from '../steady/traffic.js';
-import type { Cluster } from './cluster.js';
-import type { Latency } from './runs.js';
+import { ByteWriter } from '../../src/base/stdx/index.ts';
+import { Prng } from '../../src/base/stdx/prng.ts';
+import { callUnary, Histogram, PUT, RANGE } from '../../src/clients/bench/index.ts';
+import type { Method } from '../../src/clients/client/index.ts';
+import { type MemberProcess, sleep } from '../../tests/support/harness/index.ts';
+import { sleepUntil } from '../steady/traffic.ts';
+import type { Cluster } from './cluster.ts';
+import type { Latency } from './runs.ts';
 
 export const VALUE = randomBytes(1000);
 const KEYS = Array.from({ length: 5000 }, (_, i) => Buffer.from(`load/${i}`));

@@ -1,12 +1,12 @@
 /** Plays one run as the first process of new namespaces. Its arguments are an empty folder and the plan, and it prints the outcome. */
 import { execFileSync } from 'node:child_process';
 import { writeSync } from 'node:fs';
-import { sleep } from '../../tests/support/harness/index.js';
-import { quietCollections } from '../steady/collections.js';
-import { Cluster } from './cluster.js';
-import { loadsOf } from './loads.js';
-import type { Outcome, Plan } from './runs.js';
-import { Traffic } from './traffic.js';
+import { sleep } from '../../tests/support/harness/index.ts';
+import { quietCollections } from '../steady/collections.ts';
+import { Cluster } from './cluster.ts';
+import { loadsOf } from './loads.ts';
+import type { Outcome, Plan } from './runs.ts';
+import { Traffic } from './traffic.ts';
 
 /** The clients may feel an event for a while after its end. */
 const AFTERMATH_MS = 1000;

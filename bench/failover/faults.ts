@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, findInPath, type MemberProcess } from '../../tests/support/harness/index.js';
-import type { Testbed } from './testbed.js';
+import { eventually, findInPath, type MemberProcess } from '../../tests/support/harness/index.ts';
+import type { Testbed } from './testbed.ts';
 
 const ATTACH_TIMEOUT_MS = 5000;
 const CPU_SHARE = 1 / 20;

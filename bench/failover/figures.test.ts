@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasMissed, summarize } from './report.js';
-import type { Figures } from './row.js';
-import { msUntilFast, type Request } from './steady-client.js';
+import { hasMissed, summarize } from './report.ts';
+import type { Figures } from './row.ts';
+import { msUntilFast, type Request } from './steady-client.ts';
 
 function misses(quoin: readonly Figures[]): boolean {
   return hasMissed(summarize({ name: 'row', must: { failed: 0, 'slowest ms': 400 } }, { etcd: [], quoin }));

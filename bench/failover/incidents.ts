@@ -1,9 +1,9 @@
 /** One member fails or slows down, while a client keeps sending requests. */
 
-import { whyNoNetwork } from '../../tests/faults/netns/network.js';
-import { eventually, type MemberProcess, sleep } from '../../tests/support/harness/index.js';
-import { delaySyncs, starveByQuota, starveBySignals, whyNoQuota, whyNoSlowDisk } from './faults.js';
-import type { Figures, Round, Row } from './row.js';
+import { whyNoNetwork } from '../../tests/faults/netns/network.ts';
+import { eventually, type MemberProcess, sleep } from '../../tests/support/harness/index.ts';
+import { delaySyncs, starveByQuota, starveBySignals, whyNoQuota, whyNoSlowDisk } from './faults.ts';
+import type { Figures, Round, Row } from './row.ts';
 import {
   countFailed,
   medianPutMs,
@@ -11,8 +11,8 @@ import {
   type Request,
   SteadyClient,
   slowestMs,
-} from './steady-client.js';
-import type { Testbed } from './testbed.js';
+} from './steady-client.ts';
+import type { Testbed } from './testbed.ts';
 
 interface Incident {
   /** The member that the client uses. Default: a follower. */

@@ -1,7 +1,7 @@
 /** Plots the latency of each request around a fault. */
-import { type Panel, plot } from '../plot.js';
-import type { Trace } from './row.js';
-import type { Request } from './steady-client.js';
+import { type Panel, plot } from '../plot.ts';
+import type { Trace } from './row.ts';
+import type { Request } from './steady-client.ts';
 
 function panelOf(program: string, { requests, faultAt }: Trace): Panel {
   const origin = requests[0]!.began;

@@ -1,7 +1,7 @@
 /** Combines the rounds of a row, judges Quoin's figures, and formats the table. */
-import type { Program } from '../../tests/support/harness/index.js';
-import { formatColumns, median } from '../samples.js';
-import type { Figures, Row } from './row.js';
+import type { Program } from '../../tests/support/harness/index.ts';
+import { formatColumns, median } from '../samples.ts';
+import type { Figures, Row } from './row.ts';
 
 export interface Line {
   readonly figure: string;

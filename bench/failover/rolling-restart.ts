@@ -8,9 +8,9 @@ import {
   REPOSITORY_ROOT,
   sleep,
   tempDir,
-} from '../../tests/support/harness/index.js';
-import type { Figures, Round, Row } from './row.js';
-import type { Testbed } from './testbed.js';
+} from '../../tests/support/harness/index.ts';
+import type { Figures, Round, Row } from './row.ts';
+import type { Testbed } from './testbed.ts';
 
 const SOURCE = join(REPOSITORY_ROOT, 'bench', 'go-client', 'rolling');
 const MARGIN_MS = 300;

@@ -1,6 +1,6 @@
 /** A row of the table: what is done to a cluster, what is measured, and what Quoin must achieve. */
-import type { Request } from './steady-client.js';
-import type { Testbed, Wiring } from './testbed.js';
+import type { Request } from './steady-client.ts';
+import type { Testbed, Wiring } from './testbed.ts';
 
 /** Times have names that end in ` ms` and are combined as medians. All other figures are counts, which are summed. */
 export type Figures = Readonly<Record<string, number>>;

@@ -1,10 +1,10 @@
 /** Conditions in which a change of leader would not help. Each row counts the terms that begin. */
-import { callUnary, encodePut, PUT_PATH } from '../../src/clients/bench/index.js';
-import { sleep, type Valve, type Valves } from '../../tests/support/harness/index.js';
-import { starveByQuota, whyNoQuota } from './faults.js';
-import type { Round, Row } from './row.js';
-import { countFailed, medianPutMs, SteadyClient } from './steady-client.js';
-import type { Testbed } from './testbed.js';
+import { callUnary, encodePut, PUT_PATH } from '../../src/clients/bench/index.ts';
+import { sleep, type Valve, type Valves } from '../../tests/support/harness/index.ts';
+import { starveByQuota, whyNoQuota } from './faults.ts';
+import type { Round, Row } from './row.ts';
+import { countFailed, medianPutMs, SteadyClient } from './steady-client.ts';
+import type { Testbed } from './testbed.ts';
 
 /** Brings the condition about. It ends when the testbed is repaired. */
 type Condition = (testbed: Testbed) => void | Promise<void>;

@@ -1,8 +1,8 @@
 /** A client that starts a put and a linearizable get every 20 ms, whether or not earlier ones have ended. It never retries. */
 
-import { ByteWriter } from '../../src/base/stdx/index.js';
-import { callUnary, encodePut, type LoadConnection, PUT, RANGE } from '../../src/clients/bench/index.js';
-import { median } from '../samples.js';
+import { ByteWriter } from '../../src/base/stdx/index.ts';
+import { callUnary, encodePut, type LoadConnection, PUT, RANGE } from '../../src/clients/bench/index.ts';
+import { median } from '../samples.ts';
 
 export interface Request {
   readonly kind: 'put' | 'get';

@@ -1,8 +1,8 @@
 /** The clusters of one row: on loopback, behind relays, or in network namespaces. */
 import { join } from 'node:path';
-import { call, type LoadConnection, STATUS } from '../../src/clients/bench/index.js';
-import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
-import { Network } from '../../tests/faults/netns/network.js';
+import { call, type LoadConnection, STATUS } from '../../src/clients/bench/index.ts';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.ts';
+import { Network } from '../../tests/faults/netns/network.ts';
 import {
   ClusterProcess,
   eventually,
@@ -15,7 +15,7 @@ import {
   type TlsAccess,
   tempDir,
   type Valves,
-} from '../../tests/support/harness/index.js';
+} from '../../tests/support/harness/index.ts';
 
 export interface Entrant {
   readonly program: Program;

@@ -1,7 +1,7 @@
 /** Services that each keep one lease alive on a stream of their own. One loop drives all, to keep the load generator cheap. */
-import { call, Histogram, type LoadConnection, type LoadStream } from '../../src/clients/bench/index.js';
-import { LEASE_METHODS } from '../../src/clients/client/index.js';
-import { LeaseKeepAliveRequest } from '../../src/rpc/wire/index.js';
+import { call, Histogram, type LoadConnection, type LoadStream } from '../../src/clients/bench/index.ts';
+import { LEASE_METHODS } from '../../src/clients/client/index.ts';
+import { LeaseKeepAliveRequest } from '../../src/rpc/wire/index.ts';
 
 const STEP_MS = 10;
 /** etcd's Go client reopens a stream after this long. */

@@ -1,11 +1,11 @@
 /** A health probe comes behind 2,000 new connections, while 200 clients keep a member busy with small reads. */
 import { connect, type Socket } from 'node:net';
-import { encodeUtf8 } from '../../src/base/stdx/index.js';
-import { call, PUT, RANGE } from '../../src/clients/bench/index.js';
-import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
-import { httpGet, MemberProcess, removeDir, sleep } from '../../tests/support/harness/index.js';
-import type { Figures } from '../paired-loads.js';
-import type { Situation } from './situation.js';
+import { encodeUtf8 } from '../../src/base/stdx/index.ts';
+import { call, PUT, RANGE } from '../../src/clients/bench/index.ts';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.ts';
+import { httpGet, MemberProcess, removeDir, sleep } from '../../tests/support/harness/index.ts';
+import type { Figures } from '../paired-loads.ts';
+import type { Situation } from './situation.ts';
 
 const READERS = 200;
 const NEWCOMERS = 2000;

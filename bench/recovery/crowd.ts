@@ -1,20 +1,20 @@
 /** Thousands of clients, each with a TLS connection, a lease and a watch, go through a rolling restart of three members. */
 
-import { encodeUtf8 } from '../../src/base/stdx/index.js';
-import { call, type LoadConnection, PUT, RANGE } from '../../src/clients/bench/index.js';
-import { LEASE_METHODS } from '../../src/clients/client/index.js';
+import { encodeUtf8 } from '../../src/base/stdx/index.ts';
+import { call, type LoadConnection, PUT, RANGE } from '../../src/clients/bench/index.ts';
+import { LEASE_METHODS } from '../../src/clients/client/index.ts';
 import {
   LeaseKeepAliveRequest,
   WatchCreateRequest,
   WatchRequest,
   WatchResponse,
-} from '../../src/rpc/wire/index.js';
-import { eventually, sleep } from '../../tests/support/harness/index.js';
-import { type Testbed, withTestbeds } from '../failover/testbed.js';
-import type { Figures } from '../paired-loads.js';
-import { cpuSeconds, memoryOf } from '../process-usage.js';
-import type { Situation } from './situation.js';
-import { steadyCalls } from './steady-calls.js';
+} from '../../src/rpc/wire/index.ts';
+import { eventually, sleep } from '../../tests/support/harness/index.ts';
+import { type Testbed, withTestbeds } from '../failover/testbed.ts';
+import type { Figures } from '../paired-loads.ts';
+import { cpuSeconds, memoryOf } from '../process-usage.ts';
+import type { Situation } from './situation.ts';
+import { steadyCalls } from './steady-calls.ts';
 
 const TTL_SECONDS = 30;
 const KEYS = 500;

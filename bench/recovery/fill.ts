@@ -1,5 +1,5 @@
-import { call, type LoadConnection, TXN } from '../../src/clients/bench/index.js';
-import { PutRequest, RequestOp } from '../../src/rpc/wire/index.js';
+import { call, type LoadConnection, TXN } from '../../src/clients/bench/index.ts';
+import { PutRequest, RequestOp } from '../../src/rpc/wire/index.ts';
 
 const CLIENTS = 4;
 

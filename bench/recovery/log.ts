@@ -1,20 +1,20 @@
 /** Nobody reads a member's standard output, while failed logins fill it with warnings. Then the reader returns. */
 
-import { encodeUtf8 } from '../../src/base/stdx/index.js';
-import { callUnary, PUT_PATH } from '../../src/clients/bench/index.js';
-import { LINES_DROPPED } from '../../src/host/node/json-log.js';
-import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
-import { PutRequest } from '../../src/rpc/wire/index.js';
+import { encodeUtf8 } from '../../src/base/stdx/index.ts';
+import { callUnary, PUT_PATH } from '../../src/clients/bench/index.ts';
+import { LINES_DROPPED } from '../../src/host/node/json-log.ts';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.ts';
+import { PutRequest } from '../../src/rpc/wire/index.ts';
 import {
   eventually,
   MemberProcess,
   removeDir,
   sleep,
   UnreadOutput,
-} from '../../tests/support/harness/index.js';
-import type { Figures } from '../paired-loads.js';
-import type { Situation } from './situation.js';
-import { enableAuth, LOGIN_DEADLINE_MS, logIn } from './users.js';
+} from '../../tests/support/harness/index.ts';
+import type { Figures } from '../paired-loads.ts';
+import type { Situation } from './situation.ts';
+import { enableAuth, LOGIN_DEADLINE_MS, logIn } from './users.ts';
 
 const WARNINGS = 200;
 /** Both programs sample a message that comes more than 100 times a second. */

@@ -1,11 +1,11 @@
 /** 200 users log in at once and retry after their deadline. Then a larger crowd begins to log in and leaves. */
-import { call } from '../../src/clients/bench/index.js';
-import { AUTH_METHODS } from '../../src/clients/client/index.js';
-import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
-import { MemberProcess, removeDir, sleep } from '../../tests/support/harness/index.js';
-import type { Figures } from '../paired-loads.js';
-import type { Situation } from './situation.js';
-import { enableAuth, logIn, PASSWORD } from './users.js';
+import { call } from '../../src/clients/bench/index.ts';
+import { AUTH_METHODS } from '../../src/clients/client/index.ts';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.ts';
+import { MemberProcess, removeDir, sleep } from '../../tests/support/harness/index.ts';
+import type { Figures } from '../paired-loads.ts';
+import type { Situation } from './situation.ts';
+import { enableAuth, logIn, PASSWORD } from './users.ts';
 
 const USERS = Array.from({ length: 200 }, (_, i) => `user-${i}`);
 const ALL_IN_MS_MAX = 60_000;

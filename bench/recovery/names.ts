@@ -5,10 +5,10 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { encodeUtf8 } from '../../src/base/stdx/index.js';
-import { callUnary, PUT_PATH } from '../../src/clients/bench/index.js';
-import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
-import { PutRequest } from '../../src/rpc/wire/index.js';
+import { encodeUtf8 } from '../../src/base/stdx/index.ts';
+import { callUnary, PUT_PATH } from '../../src/clients/bench/index.ts';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.ts';
+import { PutRequest } from '../../src/rpc/wire/index.ts';
 import {
   eventually,
   freePort,
@@ -17,10 +17,10 @@ import {
   sleep,
   TcpRelay,
   tempDir,
-} from '../../tests/support/harness/index.js';
-import type { Entrant } from '../failover/testbed.js';
-import type { Figures } from '../paired-loads.js';
-import type { Situation } from './situation.js';
+} from '../../tests/support/harness/index.ts';
+import type { Entrant } from '../failover/testbed.ts';
+import type { Figures } from '../paired-loads.ts';
+import type { Situation } from './situation.ts';
 
 const NAMES = ['one', 'two', 'lost'];
 /** Long enough for repeated lookups to pile up. */

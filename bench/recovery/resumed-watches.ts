@@ -1,13 +1,13 @@
 /** 100 watches of a quiet key resume over a history of 300,000 changes, while other clients write and open watches. */
 
-import { encodeUtf8 } from '../../src/base/stdx/index.js';
-import { call, type LoadConnection, PUT } from '../../src/clients/bench/index.js';
-import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
-import { WatchCreateRequest, WatchRequest, WatchResponse } from '../../src/rpc/wire/index.js';
-import { MemberProcess, sleep } from '../../tests/support/harness/index.js';
-import { fill } from './fill.js';
-import type { Situation } from './situation.js';
-import { steadyCalls } from './steady-calls.js';
+import { encodeUtf8 } from '../../src/base/stdx/index.ts';
+import { call, type LoadConnection, PUT } from '../../src/clients/bench/index.ts';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.ts';
+import { WatchCreateRequest, WatchRequest, WatchResponse } from '../../src/rpc/wire/index.ts';
+import { MemberProcess, sleep } from '../../tests/support/harness/index.ts';
+import { fill } from './fill.ts';
+import type { Situation } from './situation.ts';
+import { steadyCalls } from './steady-calls.ts';
 
 const REVISIONS = 3000;
 const CHANGES_PER_REVISION = 100;

@@ -1,5 +1,5 @@
-import type { Entrant } from '../failover/testbed.js';
-import type { Figures } from '../paired-loads.js';
+import type { Entrant } from '../failover/testbed.ts';
+import type { Figures } from '../paired-loads.ts';
 
 /** A bound on the median of one figure of Quoin. */
 export interface Bound {

@@ -1,4 +1,4 @@
-import { Histogram } from '../../src/clients/bench/index.js';
+import { Histogram } from '../../src/clients/bench/index.ts';
 
 /**
  * Makes calls at a fixed rate, whether or not the earlier ones have returned, so that a stall counts in full. Returns the function

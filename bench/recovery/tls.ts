@@ -1,11 +1,11 @@
 /** Clients with certificates connect, make one call and stay idle. */
 
-import { encodeUtf8 } from '../../src/base/stdx/index.js';
-import { call, type LoadConnection, RANGE } from '../../src/clients/bench/index.js';
-import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
-import { MemberProcess, sleep, TestAuthority } from '../../tests/support/harness/index.js';
-import { memoryOf } from '../process-usage.js';
-import type { Situation } from './situation.js';
+import { encodeUtf8 } from '../../src/base/stdx/index.ts';
+import { call, type LoadConnection, RANGE } from '../../src/clients/bench/index.ts';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.ts';
+import { MemberProcess, sleep, TestAuthority } from '../../tests/support/harness/index.ts';
+import { memoryOf } from '../process-usage.ts';
+import type { Situation } from './situation.ts';
 
 const CLIENTS = 1500;
 const STARTS_AT_ONCE = 20;

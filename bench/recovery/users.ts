@@ -1,6 +1,6 @@
-import { call, callUnary, type LoadConnection } from '../../src/clients/bench/index.js';
-import { AUTH_METHODS } from '../../src/clients/client/index.js';
-import { AuthenticateRequest, AuthenticateResponse } from '../../src/rpc/wire/index.js';
+import { call, callUnary, type LoadConnection } from '../../src/clients/bench/index.ts';
+import { AUTH_METHODS } from '../../src/clients/client/index.ts';
+import { AuthenticateRequest, AuthenticateResponse } from '../../src/rpc/wire/index.ts';
 
 export const PASSWORD = 'made-up';
 export const LOGIN_DEADLINE_MS = 5000;

@@ -1,7 +1,7 @@
 /** A bucket in a thread of its own. In the client's, its checksums and collections would count as the members' latency. */
 import { once } from 'node:events';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
-import { FakeBucket } from '../../tests/features/backup/fake-bucket.js';
+import { FakeBucket } from '../../tests/features/backup/fake-bucket.ts';
 
 export class Bucket {
   readonly url: string;

@@ -1,5 +1,5 @@
 /** The durations of the backend's commits, as etcd's alert `etcdHighCommitDurations` sees them. */
-import { httpGet, parseMetrics } from '../../tests/support/harness/index.js';
+import { httpGet, parseMetrics } from '../../tests/support/harness/index.ts';
 
 const NAME = 'etcd_disk_backend_commit_duration_seconds';
 

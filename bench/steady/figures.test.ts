@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compactionKeepsUp, figuresOf, MIB, ratioOf, steadyFigures } from './figures.js';
-import { LOADS } from './loads.js';
-import { formatReport } from './report.js';
-import type { Run, Tick } from './runs.js';
+import { compactionKeepsUp, figuresOf, MIB, ratioOf, steadyFigures } from './figures.ts';
+import { LOADS } from './loads.ts';
+import { formatReport } from './report.ts';
+import type { Run, Tick } from './runs.ts';
 
 const writes = (...write: number[]) => ({ write, read: [], list: [] });
 

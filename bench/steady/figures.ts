@@ -1,7 +1,7 @@
 /** The figures of a run, and their medians and ratios over several. */
-import { median, pairedRatio, type Ratio } from '../samples.js';
-import type { Load } from './loads.js';
-import type { RequestKind, Run } from './runs.js';
+import { median, pairedRatio, type Ratio } from '../samples.ts';
+import type { Load } from './loads.ts';
+import type { RequestKind, Run } from './runs.ts';
 
 export const MIB = 2 ** 20;
 /** Without compaction the growth is about 100%. The margin is for pages that are partly used. */

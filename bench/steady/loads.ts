@@ -1,5 +1,5 @@
 /** The loads of the steady state, and the sizes of their values. */
-import { Prng } from '../../src/base/stdx/index.js';
+import { Prng } from '../../src/base/stdx/index.ts';
 
 export interface Load {
   readonly name: string;

@@ -1,12 +1,12 @@
 /** Runs the loads round by round, and saves each run as soon as it ends. */
 import { mkdirSync } from 'node:fs';
-import { sleep } from '../../tests/support/harness/index.js';
-import { describeMachine } from '../process-usage.js';
-import { quietCollections } from './collections.js';
-import type { Load } from './loads.js';
-import type { Program } from './programs.js';
-import { type Run, saveRun } from './runs.js';
-import { Trial } from './trial.js';
+import { sleep } from '../../tests/support/harness/index.ts';
+import { describeMachine } from '../process-usage.ts';
+import { quietCollections } from './collections.ts';
+import type { Load } from './loads.ts';
+import type { Program } from './programs.ts';
+import { type Run, saveRun } from './runs.ts';
+import { Trial } from './trial.ts';
 
 export interface Plan {
   readonly loads: readonly Load[];

@@ -1,8 +1,8 @@
 /** The keys of a load, and the requests for them. */
 import { randomBytes } from 'node:crypto';
-import { encodeUtf8, Prng } from '../../src/base/stdx/index.js';
-import { bytes, type Client, type Keyspace } from '../../src/programs/exports/client.js';
-import { CLIENTS, type Load, PREFIX, SEED, valueSizes } from './loads.js';
+import { encodeUtf8, Prng } from '../../src/base/stdx/index.ts';
+import { bytes, type Client, type Keyspace } from '../../src/programs/exports/client.ts';
+import { CLIENTS, type Load, PREFIX, SEED, valueSizes } from './loads.ts';
 
 const RESOURCES = 10;
 /** The default of Kubernetes' clients. */

@@ -1,8 +1,8 @@
 /** Plots latency, memory and the database's size over time. */
-import { type Line, type Panel, plot } from '../plot.js';
-import { type Comparison, hasFailed, MIB, quantile, type Result, warmUpSeconds } from './figures.js';
-import { describeLoad } from './report.js';
-import type { Run, Tick } from './runs.js';
+import { type Line, type Panel, plot } from '../plot.ts';
+import { type Comparison, hasFailed, MIB, quantile, type Result, warmUpSeconds } from './figures.ts';
+import { describeLoad } from './report.ts';
+import type { Run, Tick } from './runs.ts';
 
 /** The run with the median CPU time. An average of runs would flatten their peaks. */
 function typicalRun({ runs }: Result): Run {

@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { findEtcdProgram, findServer, versionOf } from '../../tests/support/harness/index.js';
+import { findEtcdProgram, findServer, versionOf } from '../../tests/support/harness/index.ts';
 
 export interface Program {
   /** Every name but `etcd` is a build of Quoin. */

@@ -1,5 +1,5 @@
 /** The figures as Markdown. */
-import { formatRatio } from '../samples.js';
+import { formatRatio } from '../samples.ts';
 import {
   type Comparison,
   compactionKeepsUp,
@@ -13,9 +13,9 @@ import {
   TITLES,
   valuesOf,
   warmUpSeconds,
-} from './figures.js';
-import { CLIENTS, type Load, valueSizes } from './loads.js';
-import type { Run } from './runs.js';
+} from './figures.ts';
+import { CLIENTS, type Load, valueSizes } from './loads.ts';
+import type { Run } from './runs.ts';
 
 function format(value: number): string {
   if (!Number.isFinite(value)) return 'unknown';

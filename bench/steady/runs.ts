@@ -1,7 +1,7 @@
 /** The raw samples of a run, and their files. */
 import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Load } from './loads.js';
+import type { Load } from './loads.ts';
 
 export type RequestKind = 'write' | 'read' | 'list';
 export type Latencies = Record<RequestKind, number[]>;

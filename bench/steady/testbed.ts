@@ -2,15 +2,15 @@
 import { randomBytes } from 'node:crypto';
 import { rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Client, connect } from '../../src/programs/exports/client.js';
-import { TEST_CREDENTIALS } from '../../tests/features/backup/fake-bucket.js';
-import { TestAuthority, tempDir } from '../../tests/support/harness/index.js';
-import { type MemoryGroup, makeMemoryGroup } from '../../tests/support/harness/memory-group.js';
-import { Contender } from '../contender.js';
-import { enableAuth, PASSWORD } from '../recovery/users.js';
-import { Bucket } from './bucket.js';
-import { type Load, PREFIX, TIMEOUT_MS } from './loads.js';
-import type { Program } from './programs.js';
+import { type Client, connect } from '../../src/programs/exports/client.ts';
+import { TEST_CREDENTIALS } from '../../tests/features/backup/fake-bucket.ts';
+import { TestAuthority, tempDir } from '../../tests/support/harness/index.ts';
+import { type MemoryGroup, makeMemoryGroup } from '../../tests/support/harness/memory-group.ts';
+import { Contender } from '../contender.ts';
+import { enableAuth, PASSWORD } from '../recovery/users.ts';
+import { Bucket } from './bucket.ts';
+import { type Load, PREFIX, TIMEOUT_MS } from './loads.ts';
+import type { Program } from './programs.ts';
 
 const CERTIFICATE_LIFETIME_MS = 365 * 86_400_000;
 

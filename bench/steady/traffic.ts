@@ -1,9 +1,9 @@
 /** Sends a load's requests and reads its watches, and records latencies and failures. */
-import { bytes, type Client } from '../../src/programs/exports/client.js';
-import { eventually, sleep } from '../../tests/support/harness/index.js';
-import { CLIENTS, type Load, PREFIX, TIMEOUT_MS } from './loads.js';
-import type { Objects } from './objects.js';
-import type { Failures, Latencies, RequestKind } from './runs.js';
+import { bytes, type Client } from '../../src/programs/exports/client.ts';
+import { eventually, sleep } from '../../tests/support/harness/index.ts';
+import { CLIENTS, type Load, PREFIX, TIMEOUT_MS } from './loads.ts';
+import type { Objects } from './objects.ts';
+import type { Failures, Latencies, RequestKind } from './runs.ts';
 
 const READS_PER_SECOND = 100;
 const LISTS_PER_SECOND = 0.2;

@@ -1,13 +1,13 @@
 /** One load on one new cluster: fills it, and then compacts and samples it under traffic. */
-import type { Client } from '../../src/programs/exports/client.js';
-import { cpuSeconds, machineTicks, memoryOf, stolenPercent } from '../process-usage.js';
-import { type CommitCounts, commitP99Ms, readCommitCounts } from './commit-times.js';
-import type { Load } from './loads.js';
-import { Objects } from './objects.js';
-import type { Program } from './programs.js';
-import type { DatabaseSample, Samples, Tick } from './runs.js';
-import { Testbed } from './testbed.js';
-import { sleepUntil, Traffic } from './traffic.js';
+import type { Client } from '../../src/programs/exports/client.ts';
+import { cpuSeconds, machineTicks, memoryOf, stolenPercent } from '../process-usage.ts';
+import { type CommitCounts, commitP99Ms, readCommitCounts } from './commit-times.ts';
+import type { Load } from './loads.ts';
+import { Objects } from './objects.ts';
+import type { Program } from './programs.ts';
+import type { DatabaseSample, Samples, Tick } from './runs.ts';
+import { Testbed } from './testbed.ts';
+import { sleepUntil, Traffic } from './traffic.ts';
 
 /** Linux keeps no peak of anonymous memory. */
 const MEMORY_SAMPLES_PER_SECOND = 20;

@@ -1,10 +1,10 @@
 /** The time of a first start until the member is healthy, and its memory after an idle period. The members of all rounds share that period. */
 import { parseArgs } from 'node:util';
-import { sleep } from '../../tests/support/harness/index.js';
-import { Contender } from '../contender.js';
-import { addFigures, report, type Samples } from '../paired-loads.js';
-import { memoryOf } from '../process-usage.js';
-import { findProgram } from '../steady/programs.js';
+import { sleep } from '../../tests/support/harness/index.ts';
+import { Contender } from '../contender.ts';
+import { addFigures, report, type Samples } from '../paired-loads.ts';
+import { memoryOf } from '../process-usage.ts';
+import { findProgram } from '../steady/programs.ts';
 
 /** Quoin returns its spare memory after 20 s. */
 const IDLE_MS = 35_000;

@@ -1,14 +1,14 @@
 /** Reads the outputs of the benchmarks into one form. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeDisks, describeFailure } from '../cloud/report.js';
-import * as cloud from '../cloud/runs.js';
-import type { Result } from '../failover/report.js';
-import type { LoadResult } from '../loads.js';
-import type { Figures } from '../paired-loads.js';
-import { compactionKeepsUp, figuresOf, hasFailed } from '../steady/figures.js';
-import { readRuns } from '../steady/runs.js';
-import * as sweep from '../sweep/report.js';
+import { describeDisks, describeFailure } from '../cloud/report.ts';
+import * as cloud from '../cloud/runs.ts';
+import type { Result } from '../failover/report.ts';
+import type { LoadResult } from '../loads.ts';
+import type { Figures } from '../paired-loads.ts';
+import { compactionKeepsUp, figuresOf, hasFailed } from '../steady/figures.ts';
+import { readRuns } from '../steady/runs.ts';
+import * as sweep from '../sweep/report.ts';
 
 /** For each figure, etcd's and Quoin's values by round. */
 export type Samples = Readonly<Record<string, readonly [number[], number[]]>>;

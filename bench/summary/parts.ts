@@ -1,7 +1,7 @@
 /** The benchmarks that make up the summary, and the rows that each contributes. */
-import { cloudObstacle } from '../cloud/obstacle.js';
-import type { Setting } from '../cloud/runs.js';
-import { CLOUD, FAILOVER, GROWTH, type Output, PAIRED, STEADY, SWEEP, VERSUS } from './outputs.js';
+import { cloudObstacle } from '../cloud/obstacle.ts';
+import type { Setting } from '../cloud/runs.ts';
+import { CLOUD, FAILOVER, GROWTH, type Output, PAIRED, STEADY, SWEEP, VERSUS } from './outputs.ts';
 
 export interface Part {
   readonly name: string;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PARTS } from './parts.js';
-import { formatSummary, type Saved, samplesOf } from './table.js';
+import { PARTS } from './parts.ts';
+import { formatSummary, type Saved, samplesOf } from './table.ts';
 
 function saved(setup: string, key: string, etcd: number[], quoin: number[], ...notes: string[]): Saved {
   return { setup, stolenPercent: 2, notes, samples: { [key]: [etcd, quoin] } };

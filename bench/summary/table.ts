@@ -1,7 +1,7 @@
 /** The saved parts as Markdown. */
-import { median, pairedRatio } from '../samples.js';
-import type { Samples } from './outputs.js';
-import type { Part } from './parts.js';
+import { median, pairedRatio } from '../samples.ts';
+import type { Samples } from './outputs.ts';
+import type { Part } from './parts.ts';
 
 export interface Saved {
   /** The builds and the machine. */

@@ -3,12 +3,12 @@ import { equal, ok } from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RANGE } from '../../src/clients/bench/index.js';
-import { AUTH_METHODS as AUTH } from '../../src/clients/client/index.js';
-import { PermissionType } from '../../src/rpc/wire/index.js';
-import { tempDir } from '../../tests/support/harness/index.js';
-import { type Client, inParallel } from './client.js';
-import { bytes, newNumber, padded, scaled, scattered, sizes, under } from './data.js';
+import { RANGE } from '../../src/clients/bench/index.ts';
+import { AUTH_METHODS as AUTH } from '../../src/clients/client/index.ts';
+import { PermissionType } from '../../src/rpc/wire/index.ts';
+import { tempDir } from '../../tests/support/harness/index.ts';
+import { type Client, inParallel } from './client.ts';
+import { bytes, newNumber, padded, scaled, scattered, sizes, under } from './data.ts';
 import {
   ALONE,
   type Group,
@@ -19,7 +19,7 @@ import {
   type Traits,
   WRITER,
   WRITERS,
-} from './row.js';
+} from './row.ts';
 
 const password = 'secret';
 

@@ -8,11 +8,11 @@ import {
   PUT,
   RANGE,
   TXN,
-} from '../../src/clients/bench/index.js';
-import { type Draft, LEASE_METHODS, type Method } from '../../src/clients/client/index.js';
-import { Status } from '../../src/rpc/transport/index.js';
-import type { PutRequest, PutResponse } from '../../src/rpc/wire/index.js';
-import { bytes, listOf, newNumber, scattered, under } from './data.js';
+} from '../../src/clients/bench/index.ts';
+import { type Draft, LEASE_METHODS, type Method } from '../../src/clients/client/index.ts';
+import { Status } from '../../src/rpc/transport/index.ts';
+import type { PutRequest, PutResponse } from '../../src/rpc/wire/index.ts';
+import { bytes, listOf, newNumber, scattered, under } from './data.ts';
 
 export const LEASE_SECONDS = 3600;
 

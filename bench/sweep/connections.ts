@@ -1,9 +1,9 @@
 /** New connections that make one call each. */
 import { KeyObject, webcrypto } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { loadX509Library } from '../../src/host/node/tls/x509-library.js';
-import { TestAuthority, type TlsAccess } from '../../tests/support/harness/index.js';
-import { type Group, READERS, row } from './row.js';
+import { loadX509Library } from '../../src/host/node/tls/x509-library.ts';
+import { TestAuthority, type TlsAccess } from '../../tests/support/harness/index.ts';
+import { type Group, READERS, row } from './row.ts';
 
 const RSA = {
   name: 'RSASSA-PKCS1-v1_5',

@@ -1,8 +1,8 @@
 /** Sizes, keys and values. They depend only on `--seed` and `--scale`. */
 import { hash } from 'node:crypto';
-import { encodeUtf8, Prng } from '../../src/base/stdx/index.js';
-import { type KeyRange, rangeOfPrefix } from '../../src/clients/client/index.js';
-import { flags } from './flags.js';
+import { encodeUtf8, Prng } from '../../src/base/stdx/index.ts';
+import { type KeyRange, rangeOfPrefix } from '../../src/clients/client/index.ts';
+import { flags } from './flags.ts';
 
 /** A seed moves each size by up to a quarter, so that nothing can be tuned to one size. */
 export function varied(size: number): number {

@@ -4,11 +4,11 @@ import { once } from 'node:events';
 import { Agent, type IncomingMessage, type RequestOptions, request } from 'node:http';
 import { createInterface } from 'node:readline';
 import { gunzipSync } from 'node:zlib';
-import { sleep } from '../../tests/support/harness/index.js';
-import { base64, countIn, under } from './data.js';
-import { ALONE, READERS, type Row, readersOf, row } from './row.js';
-import type { Server } from './server.js';
-import { FEW, type KeySet, MANY, SINGLE } from './store.js';
+import { sleep } from '../../tests/support/harness/index.ts';
+import { base64, countIn, under } from './data.ts';
+import { ALONE, READERS, type Row, readersOf, row } from './row.ts';
+import type { Server } from './server.ts';
+import { FEW, type KeySet, MANY, SINGLE } from './store.ts';
 
 /** Probes and the clients of the gateway are different programs, so they share no connections. */
 const PROBE = { agent: new Agent({ keepAlive: true }) };

@@ -1,9 +1,9 @@
 /** Leases, and the locks and elections that rest on them. */
 import { equal, ok } from 'node:assert/strict';
-import { ELECTION_METHODS, KEEP_ALIVE, LEASE_METHODS, LOCK_METHODS } from '../../src/clients/client/index.js';
-import { type Client, inParallel, LEASE_SECONDS } from './client.js';
-import { bytes, padded, scaled, sizes, valueAt, varied } from './data.js';
-import { ALONE, type Row, readersOf, row, WRITER, WRITERS } from './row.js';
+import { ELECTION_METHODS, KEEP_ALIVE, LEASE_METHODS, LOCK_METHODS } from '../../src/clients/client/index.ts';
+import { type Client, inParallel, LEASE_SECONDS } from './client.ts';
+import { bytes, padded, scaled, sizes, valueAt, varied } from './data.ts';
+import { ALONE, type Row, readersOf, row, WRITER, WRITERS } from './row.ts';
 
 const { leases, revoke, timeToLive } = LEASE_METHODS;
 const { campaign, leader: currentLeader, proclaim, resign } = ELECTION_METHODS;

@@ -1,9 +1,9 @@
 /** Long keys, which differ either from their start or only at their end. */
 import { equal } from 'node:assert/strict';
-import { RANGE } from '../../src/clients/bench/index.js';
-import type { Client } from './client.js';
-import { newNumber, padded, scaled, scattered, under, valueAt, varied } from './data.js';
-import { ALONE, oncePerServer, READERS, type Row, row, type Traits, WRITERS } from './row.js';
+import { RANGE } from '../../src/clients/bench/index.ts';
+import type { Client } from './client.ts';
+import { newNumber, padded, scaled, scattered, under, valueAt, varied } from './data.ts';
+import { ALONE, oncePerServer, READERS, type Row, row, type Traits, WRITERS } from './row.ts';
 
 const SHAPES = {
   'long-keys': (i: number, length: number) => `${valueAt(i, length)}${i}`,

@@ -1,13 +1,13 @@
 /** A member's status, and what reads or rewrites its whole store. */
 import { equal, ok } from 'node:assert/strict';
-import { CLUSTER_METHODS, MAINTENANCE_METHODS, SNAPSHOT } from '../../src/clients/client/index.js';
-import { sleep } from '../../tests/support/harness/index.js';
-import { type Client, inParallel } from './client.js';
-import { newNumber, padded, VALUE_BYTES, valueAt } from './data.js';
-import { ALONE, type Group, READERS, type Row, row, type Traits, type Work } from './row.js';
-import { Server } from './server.js';
-import { MANY } from './store.js';
-import { offlineDefragmentation } from './tools.js';
+import { CLUSTER_METHODS, MAINTENANCE_METHODS, SNAPSHOT } from '../../src/clients/client/index.ts';
+import { sleep } from '../../tests/support/harness/index.ts';
+import { type Client, inParallel } from './client.ts';
+import { newNumber, padded, VALUE_BYTES, valueAt } from './data.ts';
+import { ALONE, type Group, READERS, type Row, row, type Traits, type Work } from './row.ts';
+import { Server } from './server.ts';
+import { MANY } from './store.ts';
+import { offlineDefragmentation } from './tools.ts';
 
 const { alarm, defragment, hash, hashKv, status } = MAINTENANCE_METHODS;
 const { memberAdd, memberList, memberRemove } = CLUSTER_METHODS;

@@ -1,15 +1,15 @@
 /** Times rows on both contenders in turn. */
-import { RANGE } from '../../src/clients/bench/index.js';
-import { sleep } from '../../tests/support/harness/index.js';
-import { median, pairedRatio } from '../samples.js';
-import type { Program } from '../steady/programs.js';
-import { inParallel } from './client.js';
-import { childrenCpuMs } from './cpu-time.js';
-import { bytes, listOf } from './data.js';
-import { flags } from './flags.js';
-import type { Comparison, Result } from './report.js';
-import type { Group, Row, Work } from './row.js';
-import { Server, TIMEOUT_MS } from './server.js';
+import { RANGE } from '../../src/clients/bench/index.ts';
+import { sleep } from '../../tests/support/harness/index.ts';
+import { median, pairedRatio } from '../samples.ts';
+import type { Program } from '../steady/programs.ts';
+import { inParallel } from './client.ts';
+import { childrenCpuMs } from './cpu-time.ts';
+import { bytes, listOf } from './data.ts';
+import { flags } from './flags.ts';
+import type { Comparison, Result } from './report.ts';
+import type { Group, Row, Work } from './row.ts';
+import { Server, TIMEOUT_MS } from './server.ts';
 
 /** Both programs commit their database within 100 ms of a write. */
 const COMMIT_MS = 110;

@@ -1,12 +1,12 @@
 /** The gRPC proxy. The CPU time is its own, without the member's. */
 import { equal } from 'node:assert/strict';
-import { RANGE } from '../../src/clients/bench/index.js';
-import type { Client } from './client.js';
-import { scaled, under } from './data.js';
-import { ALONE, oncePerServer, READERS, type Row, row, type Traits } from './row.js';
-import { Server } from './server.js';
-import { FEW, type KeySet, keyIn, MANY } from './store.js';
-import { replay } from './watches.js';
+import { RANGE } from '../../src/clients/bench/index.ts';
+import type { Client } from './client.ts';
+import { scaled, under } from './data.ts';
+import { ALONE, oncePerServer, READERS, type Row, row, type Traits } from './row.ts';
+import { Server } from './server.ts';
+import { FEW, type KeySet, keyIn, MANY } from './store.ts';
+import { replay } from './watches.ts';
 
 const proxyOf = oncePerServer(async (member) => {
   const proxy = await Server.prepare(member.program);

@@ -1,8 +1,8 @@
 /** Ranges with each of their options, alone and in transactions. */
 import { equal, ok } from 'node:assert/strict';
-import { RANGE, TXN } from '../../src/clients/bench/index.js';
-import type { Draft } from '../../src/clients/client/index.js';
-import { RANGE_STREAM } from '../../src/clients/client/rpc/methods.js';
+import { RANGE, TXN } from '../../src/clients/bench/index.ts';
+import type { Draft } from '../../src/clients/client/index.ts';
+import { RANGE_STREAM } from '../../src/clients/client/rpc/methods.ts';
 import {
   type Compare,
   CompareResult,
@@ -12,10 +12,10 @@ import {
   type RequestOp,
   SortOrder,
   SortTarget,
-} from '../../src/rpc/wire/index.js';
-import { bytes, under } from './data.js';
-import { type Row, readersOf, row } from './row.js';
-import { FEW, fillStore, type KeySet, MANY } from './store.js';
+} from '../../src/rpc/wire/index.ts';
+import { bytes, under } from './data.ts';
+import { type Row, readersOf, row } from './row.ts';
+import { FEW, fillStore, type KeySet, MANY } from './store.ts';
 
 type Order = (a: KeyValue, b: KeyValue) => number;
 /** What must be true of each key of a response. */

@@ -1,5 +1,5 @@
 /** The results as a Markdown table, and the counts below it. */
-import type { Ratio } from '../samples.js';
+import type { Ratio } from '../samples.ts';
 
 export interface Comparison {
   /** The medians per step, in the order of the contenders. */

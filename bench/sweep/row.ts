@@ -1,6 +1,6 @@
 /** What the files of the groups define. */
-import type { MemberOptions } from '../../tests/support/harness/index.js';
-import type { Server } from './server.js';
+import type { MemberOptions } from '../../tests/support/harness/index.ts';
+import type { Server } from './server.ts';
 
 /** One measured operation. If it resolves with a function, that is a check whose time does not count. */
 export type Step = (i: number) => Promise<unknown>;

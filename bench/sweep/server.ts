@@ -1,17 +1,17 @@
 /** A member or a proxy of one contender, with a client. */
 import { join } from 'node:path';
-import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.ts';
 import {
   eventually,
   type MemberOptions,
   MemberProcess,
   removeDir,
   tempDir,
-} from '../../tests/support/harness/index.js';
-import type { Program } from '../steady/programs.js';
-import { Client } from './client.js';
-import { processCpuMs } from './cpu-time.js';
-import { flags } from './flags.js';
+} from '../../tests/support/harness/index.ts';
+import type { Program } from '../steady/programs.ts';
+import { Client } from './client.ts';
+import { processCpuMs } from './cpu-time.ts';
+import { flags } from './flags.ts';
 
 /** For a start, a round, or the preparation of a row. */
 export const TIMEOUT_MS = 90_000 * Math.max(1, flags.scale);

@@ -1,6 +1,6 @@
 /** The store that the reads, the proxy and the tools share. */
-import { padded, scaled, valueAt, varied } from './data.js';
-import { oncePerServer } from './row.js';
+import { padded, scaled, valueAt, varied } from './data.ts';
+import { oncePerServer } from './row.ts';
 
 export interface KeySet {
   readonly prefix: string;

@@ -4,11 +4,11 @@ import { execFile } from 'node:child_process';
 import { copyFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { childrenCpuMs } from './cpu-time.js';
-import { countIn, VALUE_BYTES } from './data.js';
-import { oncePerServer, type Row, row, type Traits } from './row.js';
-import { Server, TIMEOUT_MS } from './server.js';
-import { MANY, SINGLE } from './store.js';
+import { childrenCpuMs } from './cpu-time.ts';
+import { countIn, VALUE_BYTES } from './data.ts';
+import { oncePerServer, type Row, row, type Traits } from './row.ts';
+import { Server, TIMEOUT_MS } from './server.ts';
+import { MANY, SINGLE } from './store.ts';
 
 const QUICK: Traits = { isTool: true };
 const SLOW: Traits = { isTool: true, isSlow: true };

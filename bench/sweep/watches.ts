@@ -1,15 +1,15 @@
 /** Watches that come and go, that stand beside writes, and that read the history. */
 import { equal, ok } from 'node:assert/strict';
-import { type Draft, KV_METHODS, WATCH } from '../../src/clients/client/index.js';
+import { type Draft, KV_METHODS, WATCH } from '../../src/clients/client/index.ts';
 import {
   FilterType,
   type WatchCreateRequest,
   type WatchRequest,
   type WatchResponse,
-} from '../../src/rpc/wire/index.js';
-import type { Client, Stream } from './client.js';
-import { bytes, listOf, padded, scaled, scattered, sizes, under, valueAt, varied } from './data.js';
-import { ALONE, oncePerServer, READERS, type Row, row, type Traits, WRITER } from './row.js';
+} from '../../src/rpc/wire/index.ts';
+import type { Client, Stream } from './client.ts';
+import { bytes, listOf, padded, scaled, scattered, sizes, under, valueAt, varied } from './data.ts';
+import { ALONE, oncePerServer, READERS, type Row, row, type Traits, WRITER } from './row.ts';
 
 type Watch = Draft<WatchCreateRequest>;
 type WatchStream = Stream<WatchRequest, WatchResponse>;

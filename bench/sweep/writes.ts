@@ -1,10 +1,10 @@
 /** Puts, transactions and deletes, by gRPC and through the gateway. */
 import { equal, ok } from 'node:assert/strict';
-import { PUT, TXN } from '../../src/clients/bench/index.js';
-import { type Draft, KV_METHODS } from '../../src/clients/client/index.js';
-import { CompareResult, CompareTarget, type TxnRequest } from '../../src/rpc/wire/index.js';
-import { RawClient } from '../../tests/support/harness/index.js';
-import { inParallel } from './client.js';
+import { PUT, TXN } from '../../src/clients/bench/index.ts';
+import { type Draft, KV_METHODS } from '../../src/clients/client/index.ts';
+import { CompareResult, CompareTarget, type TxnRequest } from '../../src/rpc/wire/index.ts';
+import { RawClient } from '../../tests/support/harness/index.ts';
+import { inParallel } from './client.ts';
 import {
   base64,
   bytes,
@@ -17,10 +17,10 @@ import {
   under,
   valueAt,
   varied,
-} from './data.js';
-import { post } from './http.js';
-import { oncePerServer, READERS, type Row, row, type Traits, WRITER, WRITERS } from './row.js';
-import type { Server } from './server.js';
+} from './data.ts';
+import { post } from './http.ts';
+import { oncePerServer, READERS, type Row, row, type Traits, WRITER, WRITERS } from './row.ts';
+import type { Server } from './server.ts';
 
 const KEPT = 10_000;
 const MEGABYTE = varied(1_000_000);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ControlledMember, Controls } from './controls.js';
-import type { MemberState } from './local-member.js';
+import { type ControlledMember, Controls } from './controls.ts';
+import type { MemberState } from './local-member.ts';
 
 class FakeMember implements ControlledMember {
   readonly name: string;

@@ -1,5 +1,5 @@
 /** The keys: digits choose a member, letters do something to it. */
-import type { LocalMember } from './local-member.js';
+import type { LocalMember } from './local-member.ts';
 
 export const KEYS_HELP =
   'keys: 1-9 choose a member, l the leader · k kill -9 · p pause · c continue · r start again · s status · q quit';

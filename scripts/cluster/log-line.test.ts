@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readLogLine } from './log-line.js';
+import { readLogLine } from './log-line.ts';
 
 test('a log line is shortened, and shows role changes and readiness', () => {
   const role = readLogLine(

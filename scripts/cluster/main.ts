@@ -3,12 +3,12 @@
  * each to kill, pause, continue and start a member, to see what the others make of it. Without a terminal it just runs.
  */
 import { join } from 'node:path';
-import { printable } from '../../src/base/stdx/index.js';
-import { REPOSITORY_ROOT } from '../../tests/support/harness/index.js';
-import { Controls, KEYS_HELP } from './controls.js';
-import { LocalMember } from './local-member.js';
-import { type LogLine, readLogLine } from './log-line.js';
-import { MemberLines } from './member-lines.js';
+import { printable } from '../../src/base/stdx/index.ts';
+import { REPOSITORY_ROOT } from '../../tests/support/harness/index.ts';
+import { Controls, KEYS_HELP } from './controls.ts';
+import { LocalMember } from './local-member.ts';
+import { type LogLine, readLogLine } from './log-line.ts';
+import { MemberLines } from './member-lines.ts';
 import {
   type Address,
   addressesOf,
@@ -17,8 +17,8 @@ import {
   OptionsError,
   readOptions,
   USAGE,
-} from './options.js';
-import { Screen } from './screen.js';
+} from './options.ts';
+import { Screen } from './screen.ts';
 
 /** Longer than the time that a member gives its in-flight calls. */
 const STOP_TIMEOUT_MS = 15_000;

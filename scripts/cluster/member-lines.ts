@@ -1,8 +1,8 @@
 /** The members' logs on a terminal: warnings and changes of state, with names in place of IDs. */
-import type { LogLevel } from '../../src/base/platform/index.js';
-import { printable } from '../../src/base/stdx/index.js';
-import { TerminalLog, usesColour } from '../../src/programs/tool/terminal-log.js';
-import type { LogLine } from './log-line.js';
+import type { LogLevel } from '../../src/base/platform/index.ts';
+import { printable } from '../../src/base/stdx/index.ts';
+import { TerminalLog, usesColour } from '../../src/programs/tool/terminal-log.ts';
+import type { LogLine } from './log-line.ts';
 
 /** On one machine these only repeat that a member is not running, which the screen says already. */
 const ABOUT_ABSENT_PEERS: ReadonlySet<string> = new Set([

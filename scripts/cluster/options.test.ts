@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../tests/support/harness/index.js';
-import { addressesOf, flagsOf, OptionsError, readOptions } from './options.js';
+import { tempDir } from '../../tests/support/harness/index.ts';
+import { addressesOf, flagsOf, OptionsError, readOptions } from './options.ts';
 
 test('members get ports and flags of their own, and the user’s flags last', () => {
   const dataDir = join(tempDir('local-cluster'), 'data');

@@ -1,8 +1,8 @@
 /** The options of `npm run cluster`, and where the members of one data directory listen. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { flagSuggestion } from '../../src/base/flags/suggestions.js';
-import { KNOWN_FLAGS } from '../../src/host/config/flags/flag-aliases.js';
+import { flagSuggestion } from '../../src/base/flags/suggestions.ts';
+import { KNOWN_FLAGS } from '../../src/host/config/flags/flag-aliases.ts';
 
 export interface ClusterOptions {
   readonly size: number;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Screen } from './screen.js';
+import { Screen } from './screen.ts';
 
 test('the footer fits the width, and is erased and drawn again below each line', () => {
   const written: string[] = [];

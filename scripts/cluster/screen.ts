@@ -1,5 +1,5 @@
 /** A terminal whose last rows stay in place while lines scroll above them. */
-import type { TextOutput } from '../../src/programs/tool/step-progress.js';
+import type { TextOutput } from '../../src/programs/tool/step-progress.ts';
 
 const COLUMNS_DEFAULT = 80;
 const SEPARATOR = '   ';

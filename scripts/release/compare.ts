@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { differences } from './differences.js';
+import { differences } from './differences.ts';
 
 const LINES_SHOWN = 20;
 

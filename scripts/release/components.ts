@@ -1,8 +1,8 @@
 /** Finds the package and the licence of everything in a release that is not Quoin's own. A missing licence is an error. */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Runtime } from './runtime.js';
-import { filesBelow, REPOSITORY, ReleaseError } from './tools.js';
+import type { Runtime } from './runtime.ts';
+import { filesBelow, REPOSITORY, ReleaseError } from './tools.ts';
 
 export interface Component {
   readonly name: string;

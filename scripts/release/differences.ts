@@ -1,7 +1,7 @@
 /** Compares two builds file by file, and within their archives. V8's code caches differ each time, and so does every digest over them. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { filesBelow, run, sha256OfFile } from './tools.js';
+import { filesBelow, run, sha256OfFile } from './tools.ts';
 
 const CODE_CACHE = /\/dist\/package\/(member\/member|utility\/utility|shared\/tool-start)\.cjs\.v8$/;
 

@@ -1,8 +1,8 @@
 /** Downloads Node.js from its makers, and checks it against their signed list of checksums. */
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { ARCHITECTURES, type Architecture } from './runtime.js';
-import { ReleaseError, run, sha256, writeFile } from './tools.js';
+import { ARCHITECTURES, type Architecture } from './runtime.ts';
+import { ReleaseError, run, sha256, writeFile } from './tools.ts';
 
 export interface NodeSource {
   readonly version: string;

@@ -1,5 +1,5 @@
 /**
- * The images' entry point, which is copied into them as it is. Flags go to the server, and any other first word names a program,
+ * The images' entry point, which is copied into them without its types. Flags go to the server, and any other first word names a program,
  * as in an image without an entry point. The program replaces this process.
  */
 import { accessSync, constants, statSync } from 'node:fs';

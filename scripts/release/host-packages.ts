@@ -3,11 +3,11 @@ import { createHash } from 'node:crypto';
 import { cpSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { QUOIN_VERSION } from '../../src/rpc/wire/version.js';
-import type { SharedFiles } from './manuals.js';
-import { INSTALLED_AT, type Payload, PROGRAMS, useShellLaunchers } from './payload.js';
-import { maintainerOf, type Publisher, securityPolicy } from './publisher.js';
-import { librariesOf } from './runtime.js';
+import { QUOIN_VERSION } from '../../src/rpc/wire/version.ts';
+import type { SharedFiles } from './manuals.ts';
+import { INSTALLED_AT, type Payload, PROGRAMS, useShellLaunchers } from './payload.ts';
+import { maintainerOf, type Publisher, securityPolicy } from './publisher.ts';
+import { librariesOf } from './runtime.ts';
 import {
   BUILD_DATE,
   copyFile,
@@ -19,7 +19,7 @@ import {
   run,
   tar,
   writeFile,
-} from './tools.js';
+} from './tools.ts';
 
 /** What the packages of all architectures have in common. */
 export interface Common {

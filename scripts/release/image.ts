@@ -1,14 +1,15 @@
 /** The file system and the settings of Quoin's image, and of the variant that stands in for etcd's. */
-import { chmodSync, cpSync, mkdirSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, readFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import { basename, join, relative } from 'node:path';
-import { API_VERSION, QUOIN_VERSION } from '../../src/rpc/wire/version.js';
-import { distributionOf, packagesOf } from './components.js';
-import { type Layer, layerOf, type RunConfig } from './oci.js';
-import { INSTALLED_AT, type Payload, PROGRAMS, useDirectLaunchers } from './payload.js';
-import { maintainerOf, type Publisher, revision } from './publisher.js';
-import { foldersOfLibraries, isNative, type Libraries, librariesOf } from './runtime.js';
-import { SBOM_NAME, sbomOf } from './sbom.js';
-import { BUILD_DATE, copyFile, filesBelow, link, REPOSITORY, ReleaseError, run, writeFile } from './tools.js';
+import { API_VERSION, QUOIN_VERSION } from '../../src/rpc/wire/version.ts';
+import { distributionOf, packagesOf } from './components.ts';
+import { type Layer, layerOf, type RunConfig } from './oci.ts';
+import { INSTALLED_AT, type Payload, PROGRAMS, useDirectLaunchers } from './payload.ts';
+import { maintainerOf, type Publisher, revision } from './publisher.ts';
+import { foldersOfLibraries, isNative, type Libraries, librariesOf } from './runtime.ts';
+import { SBOM_NAME, sbomOf } from './sbom.ts';
+import { BUILD_DATE, copyFile, filesBelow, link, ReleaseError, run, writeFile } from './tools.ts';
 
 /** Bitnami's image had this user, so its volumes stay usable. */
 const USER_ID = 1001;
@@ -136,7 +137,9 @@ export function buildRoot(payload: Payload, root: string): void {
   for (const [name, program] of Object.entries(names)) {
     link(join(root, 'usr/local/bin', name), relative('/usr/local/bin', join(INSTALLED_AT, 'bin', program)));
   }
-  copyFile(join(REPOSITORY, 'dist/scripts/release/entrypoint.js'), join(root, ENTRY_POINT));
+  // Stripping the types at each start would cost more than the entry point's own work.
+  const entryPoint = readFileSync(join(import.meta.dirname, 'entrypoint.ts'), 'utf8');
+  writeFile(join(root, ENTRY_POINT), stripTypeScriptTypes(entryPoint));
   const libraries = systemLibrariesOf(payload);
   addLibraries(root, libraries);
   const { systemScripts } = payload.runtime;

@@ -3,18 +3,18 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } fro
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { QUOIN_VERSION } from '../../src/rpc/wire/version.js';
-import { downloadNode } from './download.js';
-import { writeArchive, writeDebianPackage } from './host-packages.js';
-import { buildRoot, labelsOf, layersOf, VARIANTS } from './image.js';
-import { manualsAndCompletions } from './manuals.js';
-import { writeImage } from './oci.js';
-import { buildPayload, INSTALLED_AT, type Payload } from './payload.js';
-import { type Publisher, REGISTRY, readPublisher, requirePublishable } from './publisher.js';
-import { writeChart, writeNpmPackage } from './registry-packages.js';
-import { ARCHITECTURES, type Architecture, inspectRuntime, type Runtime } from './runtime.js';
-import { SBOM_NAME } from './sbom.js';
-import { copyFile, REPOSITORY, ReleaseError, sha256OfFile, writeFile } from './tools.js';
+import { QUOIN_VERSION } from '../../src/rpc/wire/version.ts';
+import { downloadNode } from './download.ts';
+import { writeArchive, writeDebianPackage } from './host-packages.ts';
+import { buildRoot, labelsOf, layersOf, VARIANTS } from './image.ts';
+import { manualsAndCompletions } from './manuals.ts';
+import { writeImage } from './oci.ts';
+import { buildPayload, INSTALLED_AT, type Payload } from './payload.ts';
+import { type Publisher, REGISTRY, readPublisher, requirePublishable } from './publisher.ts';
+import { writeChart, writeNpmPackage } from './registry-packages.ts';
+import { ARCHITECTURES, type Architecture, inspectRuntime, type Runtime } from './runtime.ts';
+import { SBOM_NAME } from './sbom.ts';
+import { copyFile, REPOSITORY, ReleaseError, sha256OfFile, writeFile } from './tools.ts';
 
 const OPTIONS = {
   out: { type: 'string', default: join(REPOSITORY, 'dist/release') },

@@ -1,14 +1,14 @@
 /** Manual pages and shell completion, made from the programs' own help. */
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { serverHelp } from '../../src/programs/cmd/server-help.js';
-import { CATALOG as CTL_COMMANDS } from '../../src/programs/ctl/catalog.js';
-import { commandHelp, globalHelp } from '../../src/programs/ctl/help.js';
-import { CATALOG as UTL_COMMANDS } from '../../src/programs/utl/catalog.js';
-import { usageOf } from '../../src/programs/utl/help.js';
-import { QUOIN_VERSION } from '../../src/rpc/wire/version.js';
-import { PROGRAMS } from './payload.js';
-import { BUILD_DATE, REPOSITORY, run } from './tools.js';
+import { serverHelp } from '../../src/programs/cmd/server-help.ts';
+import { CATALOG as CTL_COMMANDS } from '../../src/programs/ctl/catalog.ts';
+import { commandHelp, globalHelp } from '../../src/programs/ctl/help.ts';
+import { CATALOG as UTL_COMMANDS } from '../../src/programs/utl/catalog.ts';
+import { usageOf } from '../../src/programs/utl/help.ts';
+import { QUOIN_VERSION } from '../../src/rpc/wire/version.ts';
+import { PROGRAMS } from './payload.ts';
+import { BUILD_DATE, REPOSITORY, run } from './tools.ts';
 
 /** Contents by their paths below a folder such as /usr/share. */
 export type SharedFiles = ReadonlyMap<string, string | Buffer>;

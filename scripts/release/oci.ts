@@ -2,8 +2,8 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { Architecture } from './runtime.js';
-import { BUILD_DATE, sha256, tar, writeFile } from './tools.js';
+import type { Architecture } from './runtime.ts';
+import { BUILD_DATE, sha256, tar, writeFile } from './tools.ts';
 
 export interface Layer {
   readonly compressed: Buffer;

@@ -11,10 +11,10 @@ import {
   LICENCE_FILE,
   nodeComponent,
   packagesOf,
-} from './components.js';
-import { ARCHITECTURES, isNative, type Runtime } from './runtime.js';
-import { SBOM_NAME, sbomOf } from './sbom.js';
-import { copyFile, copyFolder, filesBelow, REPOSITORY, ReleaseError, run, writeFile } from './tools.js';
+} from './components.ts';
+import { ARCHITECTURES, isNative, type Runtime } from './runtime.ts';
+import { SBOM_NAME, sbomOf } from './sbom.ts';
+import { copyFile, copyFolder, filesBelow, REPOSITORY, ReleaseError, run, writeFile } from './tools.ts';
 
 /** Where the image and the Debian package have it. */
 export const INSTALLED_AT = '/usr/lib/quoin';
@@ -54,7 +54,7 @@ function addDependencies({ folder, runtime }: Copy, scratch: string): void {
 
 /** V8 accepts only a code cache of its own. Without one the programs start a little later. */
 function compileForRuntime({ folder, runtime }: Copy): void {
-  const compiler = pathToFileURL(join(REPOSITORY, 'dist/src/host/node/runtime/compiled-file.js')).href;
+  const compiler = pathToFileURL(join(REPOSITORY, 'src/host/node/runtime/compiled-file.ts')).href;
   const built = join(folder, 'dist/package');
   for (const name of filesBelow(built).filter((each) => each.endsWith('.v8'))) {
     rmSync(join(built, name));

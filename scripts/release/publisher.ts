@@ -1,8 +1,8 @@
 /** Who publishes Quoin, and where. All of it comes from one file, which is empty until the project has a publisher. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { QUOIN_VERSION } from '../../src/rpc/wire/version.js';
-import { git, REPOSITORY, ReleaseError } from './tools.js';
+import { QUOIN_VERSION } from '../../src/rpc/wire/version.ts';
+import { git, REPOSITORY, ReleaseError } from './tools.ts';
 
 const FILE = 'deploy/publisher.json';
 

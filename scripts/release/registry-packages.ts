@@ -2,9 +2,9 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
-import { QUOIN_VERSION } from '../../src/rpc/wire/version.js';
-import { maintainerOf, type Publisher, securityPolicy } from './publisher.js';
-import { copyFile, copyFolder, REPOSITORY, run, tar, writeFile } from './tools.js';
+import { QUOIN_VERSION } from '../../src/rpc/wire/version.ts';
+import { maintainerOf, type Publisher, securityPolicy } from './publisher.ts';
+import { copyFile, copyFolder, REPOSITORY, run, tar, writeFile } from './tools.ts';
 
 /** Returns the file's path. */
 export function writeNpmPackage(publisher: Publisher, out: string, scratch: string): string {

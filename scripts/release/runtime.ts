@@ -1,7 +1,7 @@
 /** A build of Node.js, and the shared libraries that a program needs. It may be for another architecture. */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { ReleaseError, run } from './tools.js';
+import { ReleaseError, run } from './tools.ts';
 
 /** By the name that OCI and Debian use. */
 export const ARCHITECTURES = {

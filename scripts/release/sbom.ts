@@ -1,7 +1,7 @@
 /** The software bill of materials, in the CycloneDX format. */
-import { QUOIN_VERSION } from '../../src/rpc/wire/version.js';
-import { type Component, distinct } from './components.js';
-import { BUILD_DATE, sha256 } from './tools.js';
+import { QUOIN_VERSION } from '../../src/rpc/wire/version.ts';
+import { type Component, distinct } from './components.ts';
+import { BUILD_DATE, sha256 } from './tools.ts';
 
 export const SBOM_NAME = 'sbom.cdx.json';
 

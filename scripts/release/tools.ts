@@ -12,9 +12,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
-export const REPOSITORY = join(dirname(fileURLToPath(import.meta.url)), '../../..');
+export const REPOSITORY = join(import.meta.dirname, '../..');
 
 /** A problem that the user can fix. It is printed without a stack. */
 export class ReleaseError extends Error {}

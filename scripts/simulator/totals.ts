@@ -1,7 +1,7 @@
 /** The sums over many seeds. */
-import type { SimulationResult } from '../../src/simulation/sim/index.js';
-import type { BackupResult } from '../../tests/simulated/sim/backup/backup-run.js';
-import { overusedExemptions } from '../../tests/simulated/sim/backup/exemptions.js';
+import type { SimulationResult } from '../../src/simulation/sim/index.ts';
+import type { BackupResult } from '../../tests/simulated/sim/backup/backup-run.ts';
+import { overusedExemptions } from '../../tests/simulated/sim/backup/exemptions.ts';
 
 const SUMMED = [
   'members',

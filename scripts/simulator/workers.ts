@@ -1,7 +1,7 @@
 /** Shares seeds among processes, each a run of the same program. */
 import { type ChildProcess, fork } from 'node:child_process';
-import { partOf, type SimOptions } from './options.js';
-import { merge, noTotals, type Totals } from './totals.js';
+import { partOf, type SimOptions } from './options.ts';
+import { merge, noTotals, type Totals } from './totals.ts';
 
 /** Nearly all objects of a run die young, so large semi-spaces make it about a fifteenth faster. */
 const YOUNG_GENERATION = '--max-semi-space-size=32';

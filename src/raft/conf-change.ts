@@ -2,7 +2,7 @@
  * Changes of the voting configuration (thesis chapter 4), with etcd's two forms: a V1 entry holds exactly one change,
  * a V2 entry any number and the way to make them.
  */
-import type { NodeId } from './entry.js';
+import type { NodeId } from './entry.ts';
 
 /**
  * `add-voter` also promotes a learner, `add-learner` also demotes a voter; `update` changes nothing in raft and exists

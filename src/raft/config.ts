@@ -1,7 +1,7 @@
-import { assert } from '../base/stdx/index.js';
-import type { NodeId } from './entry.js';
-import { NOBODY } from './entry.js';
-import type { TraceEvent } from './trace.js';
+import { assert } from '../base/stdx/index.ts';
+import type { NodeId } from './entry.ts';
+import { NOBODY } from './entry.ts';
+import type { TraceEvent } from './trace.ts';
 
 /** `safe` confirms the leadership by a round of heartbeats per read; `lease` trusts clocks and check-quorum (thesis 6.4.1). */
 export type ReadOnlyMode = 'safe' | 'lease';

@@ -1,17 +1,17 @@
 /** The state of a raft node, which the handlers read and change, and how it sends. It decides nothing by itself. */
-import { assert } from '../base/stdx/index.js';
-import { restoreConfiguration } from './confchange/restore.js';
-import type { RaftConfig } from './config.js';
-import { assertRaftConfig } from './config.js';
-import type { HardState, NodeId } from './entry.js';
-import { NOBODY } from './entry.js';
-import { RaftLog } from './log/log.js';
-import type { LogStorage } from './log/storage.js';
-import type { Message } from './message.js';
-import { Tracker } from './progress/tracker.js';
-import { ReadQueue } from './reads/read-queue.js';
-import type { TraceEvent } from './trace.js';
-import type { Role } from './update.js';
+import { assert } from '../base/stdx/index.ts';
+import { restoreConfiguration } from './confchange/restore.ts';
+import type { RaftConfig } from './config.ts';
+import { assertRaftConfig } from './config.ts';
+import type { HardState, NodeId } from './entry.ts';
+import { NOBODY } from './entry.ts';
+import { RaftLog } from './log/log.ts';
+import type { LogStorage } from './log/storage.ts';
+import type { Message } from './message.ts';
+import { Tracker } from './progress/tracker.ts';
+import { ReadQueue } from './reads/read-queue.ts';
+import type { TraceEvent } from './trace.ts';
+import type { Role } from './update.ts';
 
 export class RaftCore {
   readonly id: NodeId;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BASE, Bench, entry } from '../../tests/support/fixtures/raft/node-fixture.js';
-import { AssertionError, EMPTY_BYTES } from '../base/stdx/index.js';
-import type { ConfChange } from './conf-change.js';
-import { encodeConfChange } from './confchange/codec.js';
-import type { Entry, NodeId } from './entry.js';
-import { EntryKind } from './entry.js';
+import { BASE, Bench, entry } from '../../tests/support/fixtures/raft/node-fixture.ts';
+import { AssertionError, EMPTY_BYTES } from '../base/stdx/index.ts';
+import type { ConfChange } from './conf-change.ts';
+import { encodeConfChange } from './confchange/codec.ts';
+import type { Entry, NodeId } from './entry.ts';
+import { EntryKind } from './entry.ts';
 
 test('a candidate does not lead before its own vote is durable', () => {
   const bench = new Bench();

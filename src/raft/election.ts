@@ -1,13 +1,13 @@
 /** Elections (thesis 3.4) and the dry run before them (thesis 9.6). */
-import { assert } from '../base/stdx/index.js';
-import type { RaftCore } from './core.js';
-import type { Entry, NodeId } from './entry.js';
-import { EntryKind, NOBODY } from './entry.js';
-import { appendProposed, NO_OPS } from './leader/proposals.js';
-import { broadcastAppend } from './leader/replication.js';
-import { CONF_CHANGE_SCAN_BYTES } from './limits.js';
-import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles/transition.js';
-import type { TraceEvent } from './trace.js';
+import { assert } from '../base/stdx/index.ts';
+import type { RaftCore } from './core.ts';
+import type { Entry, NodeId } from './entry.ts';
+import { EntryKind, NOBODY } from './entry.ts';
+import { appendProposed, NO_OPS } from './leader/proposals.ts';
+import { broadcastAppend } from './leader/replication.ts';
+import { CONF_CHANGE_SCAN_BYTES } from './limits.ts';
+import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles/transition.ts';
+import type { TraceEvent } from './trace.ts';
 
 export type Campaign = 'pre-vote' | 'vote' | 'transfer';
 

@@ -2,13 +2,13 @@
  * Formats trace events as the exact log lines of etcd-io/raft, which its test scripts and etcd's operators
  * expect.
  */
-import type { ConfChange, ConfChangeType } from './conf-change.js';
-import type { NodeId } from './entry.js';
-import { NOBODY } from './entry.js';
-import { describeProgress, MESSAGE_NAMES } from './etcd-text.js';
-import type { MessageKind } from './message.js';
-import type { LogPosition, TraceEvent } from './trace.js';
-import { formatConfState } from './trace.js';
+import type { ConfChange, ConfChangeType } from './conf-change.ts';
+import type { NodeId } from './entry.ts';
+import { NOBODY } from './entry.ts';
+import { describeProgress, MESSAGE_NAMES } from './etcd-text.ts';
+import type { MessageKind } from './message.ts';
+import type { LogPosition, TraceEvent } from './trace.ts';
+import { formatConfState } from './trace.ts';
 
 export type LogLevel = 'DEBUG' | 'INFO' | 'WARN' | 'ERROR' | 'FATAL' | 'NONE';
 export const LOG_LEVELS: readonly LogLevel[] = ['DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'NONE'];

@@ -1,6 +1,6 @@
 /** etcd-io/raft's names of messages and of followers' states. */
-import type { MessageKind } from './message.js';
-import type { ProgressStatus } from './status.js';
+import type { MessageKind } from './message.ts';
+import type { ProgressStatus } from './status.ts';
 
 const STATE_NAMES = { probe: 'StateProbe', replicate: 'StateReplicate', snapshot: 'StateSnapshot' } as const;
 

@@ -1,8 +1,8 @@
 /** Everything that can happen to a raft node. Time is a tick; nothing else moves it. */
-import type { ConfChange } from './conf-change.js';
-import type { NodeId } from './entry.js';
-import type { BatchSerial, Message, ProposedEntry } from './message.js';
-import type { AppendWork } from './update.js';
+import type { ConfChange } from './conf-change.ts';
+import type { NodeId } from './entry.ts';
+import type { BatchSerial, Message, ProposedEntry } from './message.ts';
+import type { AppendWork } from './update.ts';
 
 export type RaftEvent =
   /** One unit of time has passed. */

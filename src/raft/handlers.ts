@@ -2,21 +2,21 @@
  * The handler for each role and message kind. Terms have already been compared (see `terms.ts`), so any
  * message with a term has the current one.
  */
-import { AssertionError } from '../base/stdx/index.js';
-import type { RaftCore } from './core.js';
-import type { Message, MessageKind, MessageOf } from './message.js';
-import { receiveAppend } from './receive/append.js';
-import { receiveAppendResponse } from './receive/append-response.js';
-import { receiveHeartbeat } from './receive/heartbeat.js';
-import { receiveHeartbeatResponse } from './receive/heartbeat-response.js';
-import { receiveReadIndex, receiveReadIndexResponse } from './receive/read-index.js';
-import { receiveSnapshot } from './receive/snapshot.js';
-import { receiveTimeoutNow } from './receive/timeout-now.js';
-import { transferLeader } from './receive/transfer-leader.js';
-import { receiveVote } from './receive/vote.js';
-import { receiveVoteResponse } from './receive/vote-response.js';
-import { becomeFollower, setLeader } from './roles/transition.js';
-import type { Role } from './update.js';
+import { AssertionError } from '../base/stdx/index.ts';
+import type { RaftCore } from './core.ts';
+import type { Message, MessageKind, MessageOf } from './message.ts';
+import { receiveAppend } from './receive/append.ts';
+import { receiveAppendResponse } from './receive/append-response.ts';
+import { receiveHeartbeat } from './receive/heartbeat.ts';
+import { receiveHeartbeatResponse } from './receive/heartbeat-response.ts';
+import { receiveReadIndex, receiveReadIndexResponse } from './receive/read-index.ts';
+import { receiveSnapshot } from './receive/snapshot.ts';
+import { receiveTimeoutNow } from './receive/timeout-now.ts';
+import { transferLeader } from './receive/transfer-leader.ts';
+import { receiveVote } from './receive/vote.ts';
+import { receiveVoteResponse } from './receive/vote-response.ts';
+import { becomeFollower, setLeader } from './roles/transition.ts';
+import type { Role } from './update.ts';
 
 /** Proposals, the one message with a result, are the same for every role: see `receive/propose.ts`. */
 type HandledKind = Exclude<MessageKind, 'propose'>;

@@ -10,21 +10,21 @@
  *
  * Start with `node.ts`, and then read `update.ts`, which states the order in which the caller must do the work.
  */
-export type { ConfChange, ConfChangeStep, ConfChangeTransition, ConfChangeType } from './conf-change.js';
-export { isLeaveJoint } from './conf-change.js';
-export { decodeConfChange, encodeConfChange } from './confchange/codec.js';
-export { sameConfState } from './confchange/conf-state.js';
-export type { RaftConfig, ReadOnlyMode } from './config.js';
-export { DEFAULT_RAFT_CONFIG } from './config.js';
-export type { RaftCore } from './core.js';
-export type { ConfState, Entry, HardState, NodeId } from './entry.js';
-export { EMPTY_CONF_STATE, EMPTY_HARD_STATE, EntryKind, NOBODY } from './entry.js';
-export { etcdLogLines } from './etcd-logging.js';
-export type { RaftEvent, StepResult } from './event.js';
-export { assertStep } from './invariants.js';
-export { entryBytes } from './log/entry-bytes.js';
-export { MemoryStorage } from './log/memory-storage.js';
-export type { LogStorage } from './log/storage.js';
+export type { ConfChange, ConfChangeStep, ConfChangeTransition, ConfChangeType } from './conf-change.ts';
+export { isLeaveJoint } from './conf-change.ts';
+export { decodeConfChange, encodeConfChange } from './confchange/codec.ts';
+export { sameConfState } from './confchange/conf-state.ts';
+export type { RaftConfig, ReadOnlyMode } from './config.ts';
+export { DEFAULT_RAFT_CONFIG } from './config.ts';
+export type { RaftCore } from './core.ts';
+export type { ConfState, Entry, HardState, NodeId } from './entry.ts';
+export { EMPTY_CONF_STATE, EMPTY_HARD_STATE, EntryKind, NOBODY } from './entry.ts';
+export { etcdLogLines } from './etcd-logging.ts';
+export type { RaftEvent, StepResult } from './event.ts';
+export { assertStep } from './invariants.ts';
+export { entryBytes } from './log/entry-bytes.ts';
+export { MemoryStorage } from './log/memory-storage.ts';
+export type { LogStorage } from './log/storage.ts';
 export type {
   AppendMessage,
   AppendResponseMessage,
@@ -44,9 +44,9 @@ export type {
   TransferLeaderMessage,
   VoteMessage,
   VoteResponseMessage,
-} from './message.js';
-export { RaftNode } from './node.js';
-export type { ProgressState, ProgressStatus, RaftStatus } from './status.js';
-export type { LogPointers, LogPosition, RoleReason, TraceEvent } from './trace.js';
-export { formatConfState, formatProgress, formatTrace } from './trace.js';
-export type { AppendAck, AppendWork, ReadState, Role, SoftState, Update } from './update.js';
+} from './message.ts';
+export { RaftNode } from './node.ts';
+export type { ProgressState, ProgressStatus, RaftStatus } from './status.ts';
+export type { LogPointers, LogPosition, RoleReason, TraceEvent } from './trace.ts';
+export { formatConfState, formatProgress, formatTrace } from './trace.ts';
+export type { AppendAck, AppendWork, ReadState, Role, SoftState, Update } from './update.ts';

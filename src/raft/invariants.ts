@@ -2,13 +2,13 @@
  * Invariants that can be checked from outside: of one node at one time, and of a node between two times. Properties of
  * the whole cluster (one leader a term, logs that match) need all nodes and are checked by simulators.
  */
-import { assert } from '../base/stdx/index.js';
-import { assertConfState } from './confchange/conf-state.js';
-import type { RaftCore } from './core.js';
-import { EntryKind, NOBODY } from './entry.js';
-import { INDEX_MAX } from './limits.js';
-import type { Progress } from './progress/progress.js';
-import type { RaftStatus } from './status.js';
+import { assert } from '../base/stdx/index.ts';
+import { assertConfState } from './confchange/conf-state.ts';
+import type { RaftCore } from './core.ts';
+import { EntryKind, NOBODY } from './entry.ts';
+import { INDEX_MAX } from './limits.ts';
+import type { Progress } from './progress/progress.ts';
+import type { RaftStatus } from './status.ts';
 
 function assertProgress(raft: RaftCore, progress: Progress): void {
   assert(progress.match < progress.next, 'what is sent next is not known to match');

@@ -6,7 +6,7 @@
  * `term` is the sender's term, except in vote requests and their responses (the campaign's term) and in the
  * forwarded requests, which belong to no term and carry none.
  */
-import type { ConfState, Entry, EntryKind, NodeId } from './entry.js';
+import type { ConfState, Entry, EntryKind, NodeId } from './entry.ts';
 
 /**
  * The state machine's content up to and including `index`, and the configuration at that index (thesis 5.1).

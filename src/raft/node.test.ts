@@ -7,15 +7,15 @@ import {
   entry,
   logTerms,
   proposal,
-} from '../../tests/support/fixtures/raft/node-fixture.js';
-import { AssertionError, EMPTY_BYTES } from '../base/stdx/index.js';
-import type { ConfChange } from './conf-change.js';
-import { decodeConfChange, encodeConfChange } from './confchange/codec.js';
-import { DEFAULT_RAFT_CONFIG } from './config.js';
-import type { NodeId } from './entry.js';
-import { EMPTY_CONF_STATE, EntryKind } from './entry.js';
-import { MemoryStorage } from './log/memory-storage.js';
-import { RaftNode } from './node.js';
+} from '../../tests/support/fixtures/raft/node-fixture.ts';
+import { AssertionError, EMPTY_BYTES } from '../base/stdx/index.ts';
+import type { ConfChange } from './conf-change.ts';
+import { decodeConfChange, encodeConfChange } from './confchange/codec.ts';
+import { DEFAULT_RAFT_CONFIG } from './config.ts';
+import type { NodeId } from './entry.ts';
+import { EMPTY_CONF_STATE, EntryKind } from './entry.ts';
+import { MemoryStorage } from './log/memory-storage.ts';
+import { RaftNode } from './node.ts';
 
 test('entries of older terms are not committed by counting (figure 8)', () => {
   const bench = new Bench({}, [entry(6, 2), entry(7, 2)]).lead();

@@ -5,33 +5,33 @@
  * The state is in `core.ts`; the reactions are in `receive/`, one message a file, and chosen in `handlers.ts`; changes of
  * role in `roles/`; what a leader does in `leader/`; elections in `election.ts`.
  */
-import { assert, unreachable } from '../base/stdx/index.js';
-import type { ConfChange } from './conf-change.js';
-import { encodeConfChange } from './confchange/codec.js';
-import type { RaftConfig } from './config.js';
-import { RaftCore } from './core.js';
-import { requestVoteAgain, startElection } from './election.js';
-import type { ConfState, Entry, NodeId } from './entry.js';
-import { EntryKind, NOBODY } from './entry.js';
-import type { RaftEvent, StepResult } from './event.js';
-import { handle } from './handlers.js';
-import { assertState } from './invariants.js';
-import type { LogStorage } from './log/storage.js';
-import type { Message } from './message.js';
-import { forgetLeader } from './receive/forget-leader.js';
-import { propose, receivePropose } from './receive/propose.js';
-import { requestReadIndex } from './receive/read-index.js';
-import { reportSnapshot, reportUnreachable } from './receive/reports.js';
-import { transferLeader } from './receive/transfer-leader.js';
-import { learnCommit } from './receive/vote-response.js';
-import { applyConfChange } from './reconfigure.js';
-import { Reporter } from './reporter.js';
-import { becomeFollower } from './roles/transition.js';
-import type { RaftStatus } from './status.js';
-import { applied, persisted } from './storage-acks.js';
-import { compareTerms } from './terms.js';
-import { postponeElection, tick } from './tick.js';
-import type { AppendWork, Role, Update } from './update.js';
+import { assert, unreachable } from '../base/stdx/index.ts';
+import type { ConfChange } from './conf-change.ts';
+import { encodeConfChange } from './confchange/codec.ts';
+import type { RaftConfig } from './config.ts';
+import { RaftCore } from './core.ts';
+import { requestVoteAgain, startElection } from './election.ts';
+import type { ConfState, Entry, NodeId } from './entry.ts';
+import { EntryKind, NOBODY } from './entry.ts';
+import type { RaftEvent, StepResult } from './event.ts';
+import { handle } from './handlers.ts';
+import { assertState } from './invariants.ts';
+import type { LogStorage } from './log/storage.ts';
+import type { Message } from './message.ts';
+import { forgetLeader } from './receive/forget-leader.ts';
+import { propose, receivePropose } from './receive/propose.ts';
+import { requestReadIndex } from './receive/read-index.ts';
+import { reportSnapshot, reportUnreachable } from './receive/reports.ts';
+import { transferLeader } from './receive/transfer-leader.ts';
+import { learnCommit } from './receive/vote-response.ts';
+import { applyConfChange } from './reconfigure.ts';
+import { Reporter } from './reporter.ts';
+import { becomeFollower } from './roles/transition.ts';
+import type { RaftStatus } from './status.ts';
+import { applied, persisted } from './storage-acks.ts';
+import { compareTerms } from './terms.ts';
+import { postponeElection, tick } from './tick.ts';
+import type { AppendWork, Role, Update } from './update.ts';
 
 /**
  * Requests go only to members, so a response from any other node is left over from an earlier configuration.

@@ -1,18 +1,18 @@
 /** Switching to another configuration, which etcd's raft does when the entry is applied (thesis chapter 4 differs: when appended). */
-import { assert, EMPTY_BYTES } from '../base/stdx/index.js';
-import type { ConfChange } from './conf-change.js';
-import { isLeaveJoint, jointMode } from './conf-change.js';
-import type { ChangeResult, Configuration } from './confchange/changer.js';
-import { enterJoint, leaveJoint, simpleChange } from './confchange/changer.js';
-import { encodeConfChange } from './confchange/codec.js';
-import type { RaftCore } from './core.js';
-import type { ConfState } from './entry.js';
-import { EntryKind, NOBODY } from './entry.js';
-import { proposeAsLeader } from './leader/proposals.js';
-import { releaseConfirmedReads, releasePostponedReads } from './leader/reads.js';
-import { broadcastAppend, maybeCommit, maybeSendAppend } from './leader/replication.js';
-import { abortTransfer } from './roles/transfer.js';
-import { becomeFollower } from './roles/transition.js';
+import { assert, EMPTY_BYTES } from '../base/stdx/index.ts';
+import type { ConfChange } from './conf-change.ts';
+import { isLeaveJoint, jointMode } from './conf-change.ts';
+import type { ChangeResult, Configuration } from './confchange/changer.ts';
+import { enterJoint, leaveJoint, simpleChange } from './confchange/changer.ts';
+import { encodeConfChange } from './confchange/codec.ts';
+import type { RaftCore } from './core.ts';
+import type { ConfState } from './entry.ts';
+import { EntryKind, NOBODY } from './entry.ts';
+import { proposeAsLeader } from './leader/proposals.ts';
+import { releaseConfirmedReads, releasePostponedReads } from './leader/reads.ts';
+import { broadcastAppend, maybeCommit, maybeSendAppend } from './leader/replication.ts';
+import { abortTransfer } from './roles/transfer.ts';
+import { becomeFollower } from './roles/transition.ts';
 
 const LEAVE_JOINT: ConfChange = { transition: 'auto', changes: [], context: EMPTY_BYTES };
 const LEAVE_JOINT_PROPOSAL = [

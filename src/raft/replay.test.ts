@@ -1,17 +1,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
-import type { Comparison } from '../../tests/support/fixtures/raft/interaction/index.js';
-import { replayScript, SCRIPT_KINDS } from '../../tests/support/fixtures/raft/interaction/index.js';
-
-/** The folder that has package.json: scripts are not compiled, so they stay in the source tree. */
-function repositoryRoot(): string {
-  let at = dirname(fileURLToPath(import.meta.url));
-  while (!existsSync(join(at, 'package.json'))) at = dirname(at);
-  return at;
-}
+import type { Comparison } from '../../tests/support/fixtures/raft/interaction/index.ts';
+import { replayScript, SCRIPT_KINDS } from '../../tests/support/fixtures/raft/interaction/index.ts';
 
 function replayAll(directory: string, comparison: Comparison): number {
   let files = 0;
@@ -32,7 +24,7 @@ function replayAll(directory: string, comparison: Comparison): number {
 }
 
 test('our scenario scripts replay to the byte', () => {
-  assert.ok(replayAll(join(repositoryRoot(), 'src/raft/testdata'), 'exact') > 0);
+  assert.ok(replayAll(join(join(import.meta.dirname, '../..'), 'src/raft/testdata'), 'exact') > 0);
 });
 
 const SHARED = process.env['QUOIN_RAFT_TESTDATA'];

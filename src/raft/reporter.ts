@@ -1,10 +1,10 @@
 /** Turns what has happened in a node since the last update into the next one. */
-import { assert } from '../base/stdx/index.js';
-import type { RaftCore } from './core.js';
-import type { Entry, HardState, NodeId } from './entry.js';
-import { broadcastHeartbeat } from './leader/replication.js';
-import type { Message } from './message.js';
-import type { AppendAck, AppendWork, ReadState, Role, SoftState, Update } from './update.js';
+import { assert } from '../base/stdx/index.ts';
+import type { RaftCore } from './core.ts';
+import type { Entry, HardState, NodeId } from './entry.ts';
+import { broadcastHeartbeat } from './leader/replication.ts';
+import type { Message } from './message.ts';
+import type { AppendAck, AppendWork, ReadState, Role, SoftState, Update } from './update.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
 const NO_STATES: readonly ReadState[] = [];

@@ -1,5 +1,5 @@
-import type { ConfState, NodeId } from './entry.js';
-import type { Role } from './update.js';
+import type { ConfState, NodeId } from './entry.ts';
+import type { Role } from './update.ts';
 
 /**
  * How the leader replicates to a follower: probing its log, streaming, or waiting for a snapshot to arrive.

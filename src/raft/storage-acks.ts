@@ -1,7 +1,7 @@
 /** Acknowledgements of storage and state machine. */
-import type { RaftCore } from './core.js';
-import { maybeLeaveJoint } from './reconfigure.js';
-import type { AppendAck } from './update.js';
+import type { RaftCore } from './core.ts';
+import { maybeLeaveJoint } from './reconfigure.ts';
+import type { AppendAck } from './update.ts';
 
 /** Entries up to the ack's are durable; safe against acks for entries that were overwritten meanwhile. */
 export function persisted(raft: RaftCore, ack: AppendAck): void {

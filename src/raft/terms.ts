@@ -1,9 +1,9 @@
 /** Comparing terms, before anything else is done with a message (thesis figure 3.1, "rules for servers"). */
-import type { RaftCore } from './core.js';
-import { NOBODY } from './entry.js';
-import type { Message } from './message.js';
-import { rejectVote } from './receive/vote.js';
-import { becomeFollower } from './roles/transition.js';
+import type { RaftCore } from './core.ts';
+import { NOBODY } from './entry.ts';
+import type { Message } from './message.ts';
+import { rejectVote } from './receive/vote.ts';
+import { becomeFollower } from './roles/transition.ts';
 
 type TermMessage = Extract<Message, { term: number }>;
 

@@ -1,11 +1,11 @@
 /** The passing of time (thesis 3.4): followers wait for a leader, leaders for their followers. */
-import type { RaftCore } from './core.js';
-import { startElection } from './election.js';
-import { NOBODY } from './entry.js';
-import { tickHeartbeat } from './leader/replication.js';
-import { maybeLeaveJoint } from './reconfigure.js';
-import { abortTransfer } from './roles/transfer.js';
-import { becomeFollower } from './roles/transition.js';
+import type { RaftCore } from './core.ts';
+import { startElection } from './election.ts';
+import { NOBODY } from './entry.ts';
+import { tickHeartbeat } from './leader/replication.ts';
+import { maybeLeaveJoint } from './reconfigure.ts';
+import { abortTransfer } from './roles/transfer.ts';
+import { becomeFollower } from './roles/transition.ts';
 
 export function tick(raft: RaftCore): void {
   if (raft.isLeader) tickLeader(raft);

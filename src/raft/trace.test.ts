@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster } from '../../tests/support/fixtures/raft/simulation/cluster.js';
-import { formatTrace } from './trace.js';
+import { Cluster } from '../../tests/support/fixtures/raft/simulation/cluster.ts';
+import { formatTrace } from './trace.ts';
 
 test('every trace event has a line with node, term and a reason', () => {
   const kinds = new Set<string>();

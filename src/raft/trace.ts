@@ -2,11 +2,11 @@
  * A node's decisions and their reasons, as values: the simulator, tests, the server's debug log and people read the
  * same events. {@link formatTrace} is the one text form: `node@term what: reason`.
  */
-import type { ConfChange } from './conf-change.js';
-import type { ConfState, NodeId } from './entry.js';
-import type { MessageKind } from './message.js';
-import type { ProgressStatus } from './status.js';
-import type { Role } from './update.js';
+import type { ConfChange } from './conf-change.ts';
+import type { ConfState, NodeId } from './entry.ts';
+import type { MessageKind } from './message.ts';
+import type { ProgressStatus } from './status.ts';
+import type { Role } from './update.ts';
 
 /** Index and term of the last entry of a log, or of some entry. */
 export interface LogPosition {

@@ -19,8 +19,8 @@
  * Synchronous contract: write, apply, send `messages`, then `advance()`; `append` is null, and the messages
  * that depend on the write are among `messages`.
  */
-import type { Entry, HardState, NodeId } from './entry.js';
-import type { Message, Snapshot } from './message.js';
+import type { Entry, HardState, NodeId } from './entry.ts';
+import type { Message, Snapshot } from './message.ts';
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 

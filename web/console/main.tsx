@@ -5,11 +5,11 @@
  * English and Chinese texts.
  */
 import { render, setTrustedTypesPolicy } from '@solidjs/web';
-import { setLanguageOnce } from '../kit/language.js';
-import { followTheme } from '../kit/theme.js';
-import { App } from './shell/App.js';
-import { keepPresses } from './shell/presses.js';
-import { beginSession } from './shell/session.js';
+import { setLanguageOnce } from '../kit/language.ts';
+import { followTheme } from '../kit/theme.ts';
+import { App } from './shell/App.tsx';
+import { keepPresses } from './shell/presses.ts';
+import { beginSession } from './shell/session.ts';
 
 declare const trustedTypes:
   | {

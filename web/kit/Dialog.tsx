@@ -4,7 +4,7 @@
  */
 import type { JSX } from '@solidjs/web';
 import { onSettled } from 'solid-js';
-import { kitText } from './texts.js';
+import { kitText } from './texts.ts';
 
 // The first click of a double click may open, change or close a dialog, so the second would hit what the user never saw.
 let wasInDialog = false;

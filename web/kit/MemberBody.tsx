@@ -1,7 +1,7 @@
 /** The shape of a member: a ring for a follower, a double ring for the leader, a square for a learner, and a cross if it is down. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import { MEMBER_RADIUS } from './member-shape.js';
+import { MEMBER_RADIUS } from './member-shape.ts';
 
 const SIDE = 2 * MEMBER_RADIUS - 8;
 

@@ -1,9 +1,9 @@
 /** The parts that every top bar has: Quoin's mark, and the switches for language and colours. */
 import type { JSX } from '@solidjs/web';
 import { For } from 'solid-js';
-import { type Language, language, setLanguage } from './language.js';
-import { kitText } from './texts.js';
-import { setTheme, type Theme, theme } from './theme.js';
+import { type Language, language, setLanguage } from './language.ts';
+import { kitText } from './texts.ts';
+import { setTheme, type Theme, theme } from './theme.ts';
 
 const LANGUAGES: readonly (readonly [Language, string])[] = [
   ['en', 'EN'],

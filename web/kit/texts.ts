@@ -1,5 +1,5 @@
 /** The texts of the kit's own components. */
-import { language } from './language.js';
+import { language } from './language.ts';
 
 const TEXTS = {
   close: ['Close', '关闭'],

@@ -19,15 +19,15 @@ import {
   RANDOM_SCRIPT_MS,
   randomScript,
   SimRun,
-} from '../../src/simulation/lab/index.js';
-import { followTheme } from '../kit/theme.js';
-import { setLanguageOnce } from './i18n/index.js';
-import { storyOf } from './lessons/story.js';
-import { App } from './page/App.js';
-import { Failure } from './page/Notices.js';
-import { Session } from './session/session.js';
-import { openFragment } from './share/open.js';
-import { openWhatIf } from './share/what-if.js';
+} from '../../src/simulation/lab/index.ts';
+import { followTheme } from '../kit/theme.ts';
+import { setLanguageOnce } from './i18n/index.ts';
+import { storyOf } from './lessons/story.ts';
+import { App } from './page/App.tsx';
+import { Failure } from './page/Notices.tsx';
+import { Session } from './session/session.ts';
+import { openFragment } from './share/open.ts';
+import { openWhatIf } from './share/what-if.ts';
 
 declare global {
   interface Window {

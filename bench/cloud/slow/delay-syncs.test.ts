@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { tempDir } from '../../../tests/support/harness/index.js';
-import { DELAY_SYNCS, seccompObstacle } from '../obstacle.js';
+import { tempDir } from '../../../tests/support/harness/index.ts';
+import { DELAY_SYNCS, seccompObstacle } from '../obstacle.ts';
 
 const DELAY_MS = 200;
 const PLAIN_WRITES = 20;

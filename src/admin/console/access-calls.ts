@@ -1,10 +1,10 @@
 /** The call that changes users and roles. Each change is one request, for which the cluster demands the root role. */
-import { PermissionType } from '../../rpc/wire/index.js';
-import { type AccessChange, lockoutBy } from './admin-protocol.js';
-import type { Handlers } from './context.js';
-import { ConsoleError } from './failure.js';
-import type { Fields } from './fields.js';
-import type { ConsoleRpcs } from './source.js';
+import { PermissionType } from '../../rpc/wire/index.ts';
+import { type AccessChange, lockoutBy } from './admin-protocol.ts';
+import type { Handlers } from './context.ts';
+import { ConsoleError } from './failure.ts';
+import type { Fields } from './fields.ts';
+import type { ConsoleRpcs } from './source.ts';
 
 const PERMISSIONS = new Map([
   ['read', PermissionType.READ],

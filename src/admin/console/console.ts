@@ -1,27 +1,27 @@
 /** The console's calls: who may make them, and where each goes. It outlives a source, which is one opening of a member. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LogSink } from '../../base/platform/index.js';
-import { nameOf, notesOf, quorumOf, recentSlowRequests, votersOf } from '../doctor/index.js';
-import { Inspector } from '../inspect/index.js';
-import { ACCESS_WRITES } from './access-calls.js';
-import type { Context, Workspace } from './context.js';
-import { ConsoleError } from './failure.js';
-import type { Fields } from './fields.js';
-import { HISTORY_CALLS } from './history-calls.js';
-import { KEY_CALLS } from './key-calls.js';
-import { LEASE_READS, LEASE_WRITES } from './lease-calls.js';
-import { OBSERVATION_IDLE_MS, OVERVIEW_WAIT_MS_MAX } from './limits.js';
-import { Masks } from './masks.js';
-import { Monitor } from './monitor.js';
-import { backupOf, isBlind, type Picture, revisionOf, rowOf } from './picture.js';
-import { PlannedUndos } from './planned-undos.js';
-import type { Overview } from './protocol.js';
-import { type Session, type SessionOptions, Sessions } from './sessions.js';
-import type { Source } from './source.js';
-import { TRANSFER_READS, TRANSFER_WRITES } from './transfer-calls.js';
-import { USAGE_CALLS } from './usage-calls.js';
-import { WRITE_CALLS } from './write-calls.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import { nameOf, notesOf, quorumOf, recentSlowRequests, votersOf } from '../doctor/index.ts';
+import { Inspector } from '../inspect/index.ts';
+import { ACCESS_WRITES } from './access-calls.ts';
+import type { Context, Workspace } from './context.ts';
+import { ConsoleError } from './failure.ts';
+import type { Fields } from './fields.ts';
+import { HISTORY_CALLS } from './history-calls.ts';
+import { KEY_CALLS } from './key-calls.ts';
+import { LEASE_READS, LEASE_WRITES } from './lease-calls.ts';
+import { OBSERVATION_IDLE_MS, OVERVIEW_WAIT_MS_MAX } from './limits.ts';
+import { Masks } from './masks.ts';
+import { Monitor } from './monitor.ts';
+import { backupOf, isBlind, type Picture, revisionOf, rowOf } from './picture.ts';
+import { PlannedUndos } from './planned-undos.ts';
+import type { Overview } from './protocol.ts';
+import { type Session, type SessionOptions, Sessions } from './sessions.ts';
+import type { Source } from './source.ts';
+import { TRANSFER_READS, TRANSFER_WRITES } from './transfer-calls.ts';
+import { USAGE_CALLS } from './usage-calls.ts';
+import { WRITE_CALLS } from './write-calls.ts';
 
 type Handler = (context: Context, request: Fields) => Promise<object>;
 

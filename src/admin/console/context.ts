@@ -1,13 +1,13 @@
 /** What the handler of a call is given. */
-import type { CallOptions } from '../../clients/client/index.js';
-import type { Inspector, UsageSum } from '../inspect/index.js';
-import type { Fields } from './fields.js';
-import type { Masks } from './masks.js';
-import type { Picture } from './picture.js';
-import type { PlannedUndos } from './planned-undos.js';
-import type { Calls, ResponseOf } from './protocol.js';
-import type { RevisionClock } from './revision-clock.js';
-import type { ConsoleRpcs, Source } from './source.js';
+import type { CallOptions } from '../../clients/client/index.ts';
+import type { Inspector, UsageSum } from '../inspect/index.ts';
+import type { Fields } from './fields.ts';
+import type { Masks } from './masks.ts';
+import type { Picture } from './picture.ts';
+import type { PlannedUndos } from './planned-undos.ts';
+import type { Calls, ResponseOf } from './protocol.ts';
+import type { RevisionClock } from './revision-clock.ts';
+import type { ConsoleRpcs, Source } from './source.ts';
 
 /** What a session keeps between calls. */
 export interface Workspace {

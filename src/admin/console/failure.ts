@@ -1,8 +1,8 @@
-import { Status } from '../../base/stdx/index.js';
-import { EtcdError } from '../../clients/client/index.js';
-import { isSizeRefusal } from '../key-file/index.js';
-import { UndoError } from '../undo/index.js';
-import type { Failure } from './protocol.js';
+import { Status } from '../../base/stdx/index.ts';
+import { EtcdError } from '../../clients/client/index.ts';
+import { isSizeRefusal } from '../key-file/index.ts';
+import { UndoError } from '../undo/index.ts';
+import type { Failure } from './protocol.ts';
 
 /** An expected failure of a call. */
 export class ConsoleError extends Error {

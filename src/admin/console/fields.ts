@@ -1,7 +1,7 @@
 /** Reads the fields of a request, and rejects those of a wrong type. */
-import { encodeLossless, rangeOfSpan, spanOfPrefix } from '../../base/stdx/index.js';
-import { ConsoleError } from './failure.js';
-import { BATCH_KEYS_MAX } from './transfer-protocol.js';
+import { encodeLossless, rangeOfSpan, spanOfPrefix } from '../../base/stdx/index.ts';
+import { ConsoleError } from './failure.ts';
+import { BATCH_KEYS_MAX } from './transfer-protocol.ts';
 
 export class Fields {
   readonly #record: Readonly<Record<string, unknown>>;

@@ -1,11 +1,11 @@
 /** The calls that say what changed, when and by whom. */
 
-import { decodeLossless } from '../../base/stdx/index.js';
-import { type CallOptions, hasReason } from '../../clients/client/index.js';
-import type { HistoryRequest, HistoryResponse, KeyChange } from '../../rpc/wire/index.js';
-import { isQuoin, uptimeOf } from '../doctor/index.js';
-import type { Context, Handlers } from './context.js';
-import { ConsoleError, failureOf } from './failure.js';
+import { decodeLossless } from '../../base/stdx/index.ts';
+import { type CallOptions, hasReason } from '../../clients/client/index.ts';
+import type { HistoryRequest, HistoryResponse, KeyChange } from '../../rpc/wire/index.ts';
+import { isQuoin, uptimeOf } from '../doctor/index.ts';
+import type { Context, Handlers } from './context.ts';
+import { ConsoleError, failureOf } from './failure.ts';
 import {
   BRIEF_REVISIONS,
   CHANGES_PER_REVISION,
@@ -14,8 +14,8 @@ import {
   PREVIEW_BYTES,
   REPLAYED_BYTES,
   REPLAYED_REVISIONS_MIN,
-} from './limits.js';
-import type { ChangeRow } from './protocol.js';
+} from './limits.ts';
+import type { ChangeRow } from './protocol.ts';
 
 function changeRow({ masks }: Context, change: KeyChange, revision: number, isRevealed: boolean): ChangeRow {
   const { key, current, previous } = change;

@@ -3,16 +3,16 @@
  * the session's token in a header. There are no cookies and no CORS headers, so a page of another origin can do nothing.
  */
 import { setMaxListeners } from 'node:events';
-import type { HttpRequest, HttpResponse, Respond } from '../../base/platform/index.js';
-import { ByteWriter, includesUrl } from '../../base/stdx/index.js';
-import { isLoopback } from '../doctor/index.js';
-import type { Console } from './console.js';
-import { ConsoleError, failureOf } from './failure.js';
-import { Fields } from './fields.js';
-import { BODY_BYTES_MAX, LOGIN_BODY_BYTES_MAX } from './limits.js';
-import { PageFiles, type ReadPage, SAFE_HEADERS, textResponse } from './page-files.js';
-import { HTTP_STATUS } from './protocol.js';
-import type { Source } from './source.js';
+import type { HttpRequest, HttpResponse, Respond } from '../../base/platform/index.ts';
+import { ByteWriter, includesUrl } from '../../base/stdx/index.ts';
+import { isLoopback } from '../doctor/index.ts';
+import type { Console } from './console.ts';
+import { ConsoleError, failureOf } from './failure.ts';
+import { Fields } from './fields.ts';
+import { BODY_BYTES_MAX, LOGIN_BODY_BYTES_MAX } from './limits.ts';
+import { PageFiles, type ReadPage, SAFE_HEADERS, textResponse } from './page-files.ts';
+import { HTTP_STATUS } from './protocol.ts';
+import type { Source } from './source.ts';
 
 const API_ROOT = '/api/';
 const TOKEN_HEADER = 'x-quoin-session';

@@ -1,9 +1,9 @@
 /** What the cluster is called, and where its members' consoles are. Both are remembered while members do not respond. */
 import { isIP } from 'node:net';
-import { canonicalUrl } from '../../base/stdx/index.js';
-import { addressKey, hostOf, isLoopback, type MemberFacts } from '../doctor/index.js';
-import type { ClusterName } from './protocol.js';
-import type { Observation } from './source.js';
+import { canonicalUrl } from '../../base/stdx/index.ts';
+import { addressKey, hostOf, isLoopback, type MemberFacts } from '../doctor/index.ts';
+import type { ClusterName } from './protocol.ts';
+import type { Observation } from './source.ts';
 
 /** Names that many clusters share. */
 const GENERIC = /^(.{0,2}|default|etcd|quoin|infra|node|member|server|localhost)$/i;

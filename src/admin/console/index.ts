@@ -6,8 +6,8 @@
  * and dispatches each call to one of the `*-calls.ts` files. `http.ts` serves the calls and the page's files, and
  * `monitor.ts` observes the cluster for the overview and its charts.
  */
-export { Console } from './console.js';
-export { consoleHandler } from './http.js';
-export { offeredLine } from './offered-line.js';
-export type { ConsoleRpcs, Observation, Source, Users } from './source.js';
-export { factsOfViews } from './view-facts.js';
+export { Console } from './console.ts';
+export { consoleHandler } from './http.ts';
+export { offeredLine } from './offered-line.ts';
+export type { ConsoleRpcs, Observation, Source, Users } from './source.ts';
+export { factsOfViews } from './view-facts.ts';

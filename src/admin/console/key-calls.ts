@@ -1,13 +1,13 @@
 /** The calls that read keys and their history. */
-import { decodeLossless, EMPTY_BYTES } from '../../base/stdx/index.js';
-import { rangeOfPrefix } from '../../clients/client/index.js';
-import type { Child, KeyValue } from '../../rpc/wire/index.js';
-import { dropsLease, planUndo, storedPast } from '../undo/index.js';
-import type { Context, Handlers } from './context.js';
-import { ConsoleError } from './failure.js';
-import { CHANGES_WITH_VALUES, PREVIEW_BYTES, UNDO_BYTES_MAX } from './limits.js';
-import type { ChildRow, Entry, Shown } from './protocol.js';
-import { planOneRevision, previewLeftOut } from './revert-plan.js';
+import { decodeLossless, EMPTY_BYTES } from '../../base/stdx/index.ts';
+import { rangeOfPrefix } from '../../clients/client/index.ts';
+import type { Child, KeyValue } from '../../rpc/wire/index.ts';
+import { dropsLease, planUndo, storedPast } from '../undo/index.ts';
+import type { Context, Handlers } from './context.ts';
+import { ConsoleError } from './failure.ts';
+import { CHANGES_WITH_VALUES, PREVIEW_BYTES, UNDO_BYTES_MAX } from './limits.ts';
+import type { ChildRow, Entry, Shown } from './protocol.ts';
+import { planOneRevision, previewLeftOut } from './revert-plan.ts';
 
 const CHANGED_SINCE_SHOWN = 5;
 const LEASE_TIMEOUT_MS = 1000;

@@ -1,13 +1,13 @@
 /** The calls about one lease, and about locks and elections. */
 import { createHash } from 'node:crypto';
-import { decodeLossless, encodeLossless, rangeOfSpan, spanOfPrefix } from '../../base/stdx/index.js';
-import type { KeyValue } from '../../rpc/wire/index.js';
-import { readLeases } from '../inspect/index.js';
-import { type LeaseDetails, lockNameOf } from './admin-protocol.js';
-import type { Context, Handlers } from './context.js';
-import { ConsoleError, failureOf } from './failure.js';
-import { leaseOf } from './key-calls.js';
-import { CONTENDER_VALUE_BYTES, CONTENDERS_MAX } from './limits.js';
+import { decodeLossless, encodeLossless, rangeOfSpan, spanOfPrefix } from '../../base/stdx/index.ts';
+import type { KeyValue } from '../../rpc/wire/index.ts';
+import { readLeases } from '../inspect/index.ts';
+import { type LeaseDetails, lockNameOf } from './admin-protocol.ts';
+import type { Context, Handlers } from './context.ts';
+import { ConsoleError, failureOf } from './failure.ts';
+import { leaseOf } from './key-calls.ts';
+import { CONTENDER_VALUE_BYTES, CONTENDERS_MAX } from './limits.ts';
 
 /** Undefined if the lease has ended. The cluster denies it to a user who may not read all of its keys. */
 async function detailsOf(

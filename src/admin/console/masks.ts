@@ -1,6 +1,6 @@
 /** Withholds secret values from the page until the user asks for them. This prevents accidents, and is no permission. */
-import { decodeLossless, encodeLossless, Wildcard } from '../../base/stdx/index.js';
-import type { Shown } from './protocol.js';
+import { decodeLossless, encodeLossless, Wildcard } from '../../base/stdx/index.ts';
+import type { Shown } from './protocol.ts';
 
 const KUBERNETES_SECRETS = '/registry/secrets/';
 

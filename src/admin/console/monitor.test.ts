@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FINGERPRINT_MS } from './limits.js';
-import { Monitor } from './monitor.js';
-import type { Source } from './source.js';
-import { factsOfViews } from './view-facts.js';
+import { FINGERPRINT_MS } from './limits.ts';
+import { Monitor } from './monitor.ts';
+import type { Source } from './source.ts';
+import { factsOfViews } from './view-facts.ts';
 
 test('a request for the overview waits only while the state of the cluster is the one last observed', async () => {
   const states = ['a', 'a', 'a', 'a', 'b', 'b', 'unread'];

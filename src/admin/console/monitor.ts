@@ -1,7 +1,7 @@
 /** Observes the cluster, and remembers fifteen minutes of figures and events in memory. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type MemberFacts, type Metrics, nameOf, recentActions } from '../doctor/index.js';
-import { Identity } from './identity.js';
+import { type MemberFacts, type Metrics, nameOf, recentActions } from '../doctor/index.ts';
+import { Identity } from './identity.ts';
 import {
   EVENTS_MAX,
   FINGERPRINT_MS,
@@ -9,11 +9,11 @@ import {
   OBSERVATION_REST_MS,
   SAMPLE_MS_MIN,
   TIMELINE_MS,
-} from './limits.js';
-import { isBlind, memberStateOf, type Picture, pictureOf } from './picture.js';
-import type { ClusterEvent, Sample } from './protocol.js';
-import { RevisionClock } from './revision-clock.js';
-import type { Source } from './source.js';
+} from './limits.ts';
+import { isBlind, memberStateOf, type Picture, pictureOf } from './picture.ts';
+import type { ClusterEvent, Sample } from './protocol.ts';
+import { RevisionClock } from './revision-clock.ts';
+import type { Source } from './source.ts';
 
 const DURATIONS = 'etcd_server_request_duration_seconds';
 

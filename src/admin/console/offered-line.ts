@@ -1,5 +1,5 @@
 /** The `quoinctl` lines that the page offers. */
-import { shellWord } from '../../base/stdx/index.js';
+import { shellWord } from '../../base/stdx/index.ts';
 
 const OWN_ENDPOINTS = / --endpoints=((?:'[^']*'|\S)+)/;
 

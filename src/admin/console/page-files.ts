@@ -1,7 +1,7 @@
 /** The files of the console's page, and of the Lab below `lab/`. They are read and compressed when first requested. */
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import type { HttpResponse } from '../../base/platform/index.js';
+import type { HttpResponse } from '../../base/platform/index.ts';
 
 const CONTENT_TYPES: Readonly<Record<string, string>> = {
   css: 'text/css; charset=utf-8',

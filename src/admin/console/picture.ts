@@ -25,9 +25,9 @@ import {
   storingVotersOf,
   votersOf,
   votersWithout,
-} from '../doctor/index.js';
-import type { BackupState, ClusterState, MemberRow } from './protocol.js';
-import type { Observation } from './source.js';
+} from '../doctor/index.ts';
+import type { BackupState, ClusterState, MemberRow } from './protocol.ts';
+import type { Observation } from './source.ts';
 
 export interface Picture extends Observation {
   readonly state: ClusterState;

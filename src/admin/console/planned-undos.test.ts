@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { UndoPlan } from '../undo/index.js';
-import { UNDO_BYTES_MAX } from './limits.js';
-import { PlannedUndos } from './planned-undos.js';
+import type { UndoPlan } from '../undo/index.ts';
+import { UNDO_BYTES_MAX } from './limits.ts';
+import { PlannedUndos } from './planned-undos.ts';
 
 test("previews stay within their memory, and a user's own make room first", () => {
   const change = { key: new Uint8Array(1), past: { value: { length: 0.4 * UNDO_BYTES_MAX } } };

@@ -1,7 +1,7 @@
 /** The undos that users are previewing or applying. All previews share one bound on their memory. */
 import { randomUUID } from 'node:crypto';
-import { plannedBytesOf, type UndoPlan } from '../undo/index.js';
-import { UNDO_BYTES_MAX, UNDO_BYTES_MIN, UNDO_KEPT_MS } from './limits.js';
+import { plannedBytesOf, type UndoPlan } from '../undo/index.ts';
+import { UNDO_BYTES_MAX, UNDO_BYTES_MIN, UNDO_KEPT_MS } from './limits.ts';
 
 export interface Undo {
   readonly plan: UndoPlan;

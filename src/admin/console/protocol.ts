@@ -3,11 +3,11 @@
  * strings in which a byte that is not UTF-8 is a lone surrogate (stdx/lossless-text.ts). IDs are hexadecimal.
  * A `limit` is the number of rows that the page wants, which it raises when the user asks for more.
  */
-import type { RecentSlowRequest } from '../doctor/index.js';
-import type { AdminCalls } from './admin-protocol.js';
-import type { Scope, TransferCalls } from './transfer-protocol.js';
+import type { RecentSlowRequest } from '../doctor/index.ts';
+import type { AdminCalls } from './admin-protocol.ts';
+import type { Scope, TransferCalls } from './transfer-protocol.ts';
 
-export type { RefusalReason } from '../../base/platform/index.js';
+export type { RefusalReason } from '../../base/platform/index.ts';
 
 export {
   type AccessChange,
@@ -16,7 +16,7 @@ export {
   lockNameOf,
   lockoutBy,
   type Permission,
-} from './admin-protocol.js';
+} from './admin-protocol.ts';
 export {
   BATCH_KEYS_MAX,
   type Comparison,
@@ -26,7 +26,7 @@ export {
   type Scanned,
   type ScanPlace,
   type Scope,
-} from './transfer-protocol.js';
+} from './transfer-protocol.ts';
 
 type Empty = Record<string, never>;
 

@@ -3,8 +3,8 @@
  * others and needs no watch.
  */
 
-import { decodeLossless, EMPTY_BYTES } from '../../base/stdx/index.js';
-import { type KeyRange, rangeOfPrefix } from '../../clients/client/index.js';
+import { decodeLossless, EMPTY_BYTES } from '../../base/stdx/index.ts';
+import { type KeyRange, rangeOfPrefix } from '../../clients/client/index.ts';
 import {
   CHECK_TIMEOUT_MS,
   findLeftOut,
@@ -15,10 +15,10 @@ import {
   storedPast,
   type UndoClient,
   type UndoOptions,
-} from '../undo/index.js';
-import type { Context } from './context.js';
-import { ConsoleError } from './failure.js';
-import type { LeftOutPreview } from './protocol.js';
+} from '../undo/index.ts';
+import type { Context } from './context.ts';
+import { ConsoleError } from './failure.ts';
+import type { LeftOutPreview } from './protocol.ts';
 
 /** The search for later deletions ends after this many pages, and the preview then says so. */
 const LATER_PAGES_MAX = 20;

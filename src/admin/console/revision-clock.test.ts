@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RevisionClock } from './revision-clock.js';
+import { RevisionClock } from './revision-clock.ts';
 
 test('a revision has a time only if the console was observing when it was written', () => {
   const clock = new RevisionClock();

@@ -1,6 +1,6 @@
 /** When the console first saw each revision. That gives times to changes on etcd, and on a member that has restarted. */
-import { partitionPoint } from '../../base/stdx/index.js';
-import { OBSERVATION_IDLE_MS } from './limits.js';
+import { partitionPoint } from '../../base/stdx/index.ts';
+import { OBSERVATION_IDLE_MS } from './limits.ts';
 
 /** At this many rows the older half is dropped. Without a page open, half of them last a day. */
 const ROWS_MAX = 36_000;

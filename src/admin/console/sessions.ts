@@ -1,9 +1,9 @@
 /** Who may use the console. A session begins with a one-time code, or with a password where the cluster has users. */
 import { createHash, randomBytes } from 'node:crypto';
-import { ConsoleError } from './failure.js';
-import { LOGINS_AT_ONCE_MAX, SESSION_IDLE_MS, SESSIONS_MAX } from './limits.js';
-import type { LoginKind } from './protocol.js';
-import type { Users } from './source.js';
+import { ConsoleError } from './failure.ts';
+import { LOGINS_AT_ONCE_MAX, SESSION_IDLE_MS, SESSIONS_MAX } from './limits.ts';
+import type { LoginKind } from './protocol.ts';
+import type { Users } from './source.ts';
 
 export interface Session {
   /** Undefined if it began with a code. */

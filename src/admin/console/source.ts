@@ -1,7 +1,7 @@
 /** Where the console gets its facts: from the member that serves it, or from the client of `quoinctl console`. */
-import type { CallOptions, Rpcs } from '../../clients/client/index.js';
-import type { Facts, MemberFacts, Rejection } from '../doctor/index.js';
-import type { InspectedRpcs } from '../inspect/index.js';
+import type { CallOptions, Rpcs } from '../../clients/client/index.ts';
+import type { Facts, MemberFacts, Rejection } from '../doctor/index.ts';
+import type { InspectedRpcs } from '../inspect/index.ts';
 
 export type ConsoleRpcs = InspectedRpcs & Pick<Rpcs, 'cluster' | 'maintenance'>;
 

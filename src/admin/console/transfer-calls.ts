@@ -6,9 +6,9 @@ import {
   type KeySpan,
   spanOfPrefix,
   spanOfRange,
-} from '../../base/stdx/index.js';
-import { CompareResult, CompareTarget, type KeyValue } from '../../rpc/wire/index.js';
-import { grantsOfUser, readableSpans, writableSpans } from '../inspect/index.js';
+} from '../../base/stdx/index.ts';
+import { CompareResult, CompareTarget, type KeyValue } from '../../rpc/wire/index.ts';
+import { grantsOfUser, readableSpans, writableSpans } from '../inspect/index.ts';
 import {
   applyMoves,
   compareEntries,
@@ -22,12 +22,12 @@ import {
   type Scan,
   type ScanPage,
   TOOL_PAGE,
-} from '../transfer/index.js';
-import { plannedBytesOf } from '../undo/index.js';
-import type { Context, Handlers } from './context.js';
-import type { Fields } from './fields.js';
-import { MEMBER_PAGE, UNDO_BYTES_MAX } from './limits.js';
-import type { Scanned } from './transfer-protocol.js';
+} from '../transfer/index.ts';
+import { plannedBytesOf } from '../undo/index.ts';
+import type { Context, Handlers } from './context.ts';
+import type { Fields } from './fields.ts';
+import { MEMBER_PAGE, UNDO_BYTES_MAX } from './limits.ts';
+import type { Scanned } from './transfer-protocol.ts';
 
 /** A busy prefix grows between its measurement and its deletion. */
 const UNDO_SHARE_PROMISED = 0.9;

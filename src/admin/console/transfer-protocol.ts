@@ -1,5 +1,5 @@
 /** The calls that write keys, and those that prepare a write or an export. The page makes one call for each transaction. */
-import type { FileEntry } from '../key-file/index.js';
+import type { FileEntry } from '../key-file/index.ts';
 
 /** The items of one call. etcd allows 128 operations in a transaction by default, and a rename takes two for each key. */
 export const BATCH_KEYS_MAX = 100;

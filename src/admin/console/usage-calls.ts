@@ -1,12 +1,12 @@
 /** The calls of the screens Usage and Access. */
 
-import { decodeLossless, equalBytes, rangeOfSpan, spanOfPrefix } from '../../base/stdx/index.js';
-import { isQuoin, nameOf } from '../doctor/index.js';
-import { decidingGrant, type Grant, grantsOfRole, UsageSum, writersSince } from '../inspect/index.js';
-import type { Context, Handlers } from './context.js';
-import { ConsoleError, failureOf } from './failure.js';
-import { childRow } from './key-calls.js';
-import type { GrantRow, KeyRangeRow } from './protocol.js';
+import { decodeLossless, equalBytes, rangeOfSpan, spanOfPrefix } from '../../base/stdx/index.ts';
+import { isQuoin, nameOf } from '../doctor/index.ts';
+import { decidingGrant, type Grant, grantsOfRole, UsageSum, writersSince } from '../inspect/index.ts';
+import type { Context, Handlers } from './context.ts';
+import { ConsoleError, failureOf } from './failure.ts';
+import { childRow } from './key-calls.ts';
+import type { GrantRow, KeyRangeRow } from './protocol.ts';
 
 function rangeRow({
   key,

@@ -1,6 +1,6 @@
 /** Turns the inspection service's view of a cluster into the facts that the checks of `doctor` take. */
 
-import type { MemberView } from '../../rpc/wire/index.js';
+import type { MemberView } from '../../rpc/wire/index.ts';
 import {
   type EndpointFacts,
   type Facts,
@@ -8,7 +8,7 @@ import {
   type MemberFacts,
   Metrics,
   reportedFacts,
-} from '../doctor/index.js';
+} from '../doctor/index.ts';
 
 export function factsOfViews(views: readonly MemberView[], isAuthEnabled: boolean): Facts {
   const nowMs = Date.now();

@@ -3,16 +3,16 @@
  * not cancelled when the page goes away.
  */
 
-import { decodeLossless } from '../../base/stdx/index.js';
-import type { CallOptions } from '../../clients/client/index.js';
-import { AlarmAction, AlarmType } from '../../rpc/wire/index.js';
-import { type MemberFacts, nameOf } from '../doctor/index.js';
-import { applyUndo, type UndoResult } from '../undo/index.js';
-import type { Context, Handlers } from './context.js';
-import { ConsoleError, failureOf } from './failure.js';
-import type { Fields } from './fields.js';
-import { MAINTENANCE_TIMEOUT_MS } from './limits.js';
-import type { UndoOutcome } from './protocol.js';
+import { decodeLossless } from '../../base/stdx/index.ts';
+import type { CallOptions } from '../../clients/client/index.ts';
+import { AlarmAction, AlarmType } from '../../rpc/wire/index.ts';
+import { type MemberFacts, nameOf } from '../doctor/index.ts';
+import { applyUndo, type UndoResult } from '../undo/index.ts';
+import type { Context, Handlers } from './context.ts';
+import { ConsoleError, failureOf } from './failure.ts';
+import type { Fields } from './fields.ts';
+import { MAINTENANCE_TIMEOUT_MS } from './limits.ts';
+import type { UndoOutcome } from './protocol.ts';
 
 const CONFLICTS_SHOWN = 10;
 const STOPPED = new Error('the user has stopped the undo');

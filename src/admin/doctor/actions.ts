@@ -1,5 +1,5 @@
 /** The repairs and the maintenance that members have carried out by themselves. */
-import { type Facts, type MemberFacts, nameOf } from './facts.js';
+import { type Facts, type MemberFacts, nameOf } from './facts.ts';
 
 const RECENT_MS = 86_400_000;
 const SHOWN_MAX = 10;

@@ -1,6 +1,6 @@
 /** Command lines that several findings advise, without the program's name. Everything that a member reports is quoted. */
-import { shellWord } from '../../base/stdx/index.js';
-import { type Facts, leaderOf, type MemberFacts, nameOf, responding } from './facts.js';
+import { shellWord } from '../../base/stdx/index.ts';
+import { type Facts, leaderOf, type MemberFacts, nameOf, responding } from './facts.ts';
 
 /** Defragmenting a larger file may outlast the default timeout of five seconds. */
 const QUICK_DEFRAGMENTATION_BYTES_MAX = 100_000_000;

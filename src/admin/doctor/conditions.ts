@@ -1,6 +1,6 @@
 /** What the processes say of their own condition. etcd says nothing, and causes no finding. */
-import type { MemberCondition } from '../../rpc/wire/index.js';
-import { conditionOf, type Facts, type MemberFacts, nameOf } from './facts.js';
+import type { MemberCondition } from '../../rpc/wire/index.ts';
+import { conditionOf, type Facts, type MemberFacts, nameOf } from './facts.ts';
 
 /** One process, whether or not the cluster lists it. */
 export interface Voice {

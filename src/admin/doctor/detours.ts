@@ -1,6 +1,6 @@
 /** The broken links that members bypass through a third one, and what they leave of the majority. */
-import { isDiskStalled } from './checks/disks.js';
-import { type Facts, isAlive, type MemberFacts, quorumOf, votersOf } from './facts.js';
+import { isDiskStalled } from './checks/disks.ts';
+import { type Facts, isAlive, type MemberFacts, quorumOf, votersOf } from './facts.ts';
 
 export interface Detour {
   readonly ends: readonly [MemberFacts, MemberFacts];

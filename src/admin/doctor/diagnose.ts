@@ -1,31 +1,31 @@
 /** All checks, errors first. */
-import { checkAudit } from './checks/audit.js';
-import { checkAutopilot } from './checks/autopilot.js';
-import { checkBackup, notePlainBackup } from './checks/backup.js';
-import { checkCertificateDemands } from './checks/certificate-demands.js';
-import { checkCertificates } from './checks/certificates.js';
-import { checkClocks } from './checks/clocks.js';
-import { checkClusters } from './checks/clusters.js';
-import { checkDisks, noteDisks } from './checks/disks.js';
-import { checkExposure, checkPeerTrust } from './checks/exposure.js';
-import { checkCorruption, checkHashes } from './checks/hashes.js';
-import { checkIncarnations, isSplit } from './checks/incarnations.js';
-import { checkLimits } from './checks/limits.js';
-import { checkLinks } from './checks/links.js';
-import { checkEndpoints, checkMembers } from './checks/members.js';
-import { checkAnonymousMemory } from './checks/memory.js';
-import { checkPlacement } from './checks/placement.js';
-import { checkProgress } from './checks/progress.js';
-import { checkQuorum } from './checks/quorum.js';
-import { checkReads } from './checks/reads.js';
-import { checkRecoveries } from './checks/recoveries.js';
-import { checkRefusals, noteRefusals } from './checks/refusals.js';
-import { checkSettings } from './checks/settings.js';
-import { checkSpace, noteSpace } from './checks/space.js';
-import { checkStability } from './checks/stability.js';
-import { checkVersions, noteReleases } from './checks/versions.js';
-import { type Facts, hasQuorum, leaderOf } from './facts.js';
-import type { Check, Finding } from './finding.js';
+import { checkAudit } from './checks/audit.ts';
+import { checkAutopilot } from './checks/autopilot.ts';
+import { checkBackup, notePlainBackup } from './checks/backup.ts';
+import { checkCertificateDemands } from './checks/certificate-demands.ts';
+import { checkCertificates } from './checks/certificates.ts';
+import { checkClocks } from './checks/clocks.ts';
+import { checkClusters } from './checks/clusters.ts';
+import { checkDisks, noteDisks } from './checks/disks.ts';
+import { checkExposure, checkPeerTrust } from './checks/exposure.ts';
+import { checkCorruption, checkHashes } from './checks/hashes.ts';
+import { checkIncarnations, isSplit } from './checks/incarnations.ts';
+import { checkLimits } from './checks/limits.ts';
+import { checkLinks } from './checks/links.ts';
+import { checkEndpoints, checkMembers } from './checks/members.ts';
+import { checkAnonymousMemory } from './checks/memory.ts';
+import { checkPlacement } from './checks/placement.ts';
+import { checkProgress } from './checks/progress.ts';
+import { checkQuorum } from './checks/quorum.ts';
+import { checkReads } from './checks/reads.ts';
+import { checkRecoveries } from './checks/recoveries.ts';
+import { checkRefusals, noteRefusals } from './checks/refusals.ts';
+import { checkSettings } from './checks/settings.ts';
+import { checkSpace, noteSpace } from './checks/space.ts';
+import { checkStability } from './checks/stability.ts';
+import { checkVersions, noteReleases } from './checks/versions.ts';
+import { type Facts, hasQuorum, leaderOf } from './facts.ts';
+import type { Check, Finding } from './finding.ts';
 
 const CHECKS: readonly Check[] = [
   checkIncarnations,

@@ -8,8 +8,8 @@ import {
   type MemberFacts,
   quorumOf,
   votersOf,
-} from './facts.js';
-import { isLoopback } from './hosts.js';
+} from './facts.ts';
+import { isLoopback } from './hosts.ts';
 
 export interface Rejection {
   /** `permission`: the credentials are valid, but some versions of etcd report their status only to the root role. */

@@ -1,6 +1,6 @@
 /** The facts about a cluster. The checks are functions of them. */
-import type { MemberCondition, MemberReport, SlowRequest, StatusResponse } from '../../rpc/wire/index.js';
-import type { Metrics } from './metrics/metrics.js';
+import type { MemberCondition, MemberReport, SlowRequest, StatusResponse } from '../../rpc/wire/index.ts';
+import type { Metrics } from './metrics/metrics.ts';
 
 export interface Facts {
   readonly nowMs: number;

@@ -1,4 +1,4 @@
-import type { Facts } from './facts.js';
+import type { Facts } from './facts.ts';
 
 /** One problem of a cluster: what it is, why it matters, and how to fix it. */
 export interface Finding {

@@ -1,6 +1,6 @@
 /** The reach of an address by its host: this machine, a private network, or the internet. */
 import { BlockList, isIP } from 'node:net';
-import { canonicalUrl } from '../../base/stdx/index.js';
+import { canonicalUrl } from '../../base/stdx/index.ts';
 
 const LOOPBACK = new BlockList();
 LOOPBACK.addSubnet('127.0.0.0', 8, 'ipv4');

@@ -5,20 +5,20 @@
  *
  * Start with `diagnose.ts`, which runs the checks in `checks/`. `commands.ts` builds the command lines of the remedies.
  */
-export { type RecentAction, recentActions } from './actions.js';
-export { restoreFaultOf } from './checks/backup.js';
-export { checkCertificateDemands } from './checks/certificate-demands.js';
-export { isDiskStalled, recentSyncSeconds, repairShortage } from './checks/disks.js';
-export { checkHashes } from './checks/hashes.js';
-export { checkLinks } from './checks/links.js';
-export { SLOW_READ_MS } from './checks/reads.js';
-export { showsSettings } from './checks/settings.js';
-export { respondingAt } from './commands.js';
-export { voicesOf } from './conditions.js';
-export { detoursOf, isIndispensableRelay, storingVotersOf, votersWithout } from './detours.js';
-export { diagnose, notesOf } from './diagnose.js';
-export { mayOverfillEtcd, quotaForEtcd } from './etcd-quota.js';
-export { isCertificateProblem, mayBeCutOff, type Rejection, rejectionBy, rejectionOf } from './evidence.js';
+export { type RecentAction, recentActions } from './actions.ts';
+export { restoreFaultOf } from './checks/backup.ts';
+export { checkCertificateDemands } from './checks/certificate-demands.ts';
+export { isDiskStalled, recentSyncSeconds, repairShortage } from './checks/disks.ts';
+export { checkHashes } from './checks/hashes.ts';
+export { checkLinks } from './checks/links.ts';
+export { SLOW_READ_MS } from './checks/reads.ts';
+export { showsSettings } from './checks/settings.ts';
+export { respondingAt } from './commands.ts';
+export { voicesOf } from './conditions.ts';
+export { detoursOf, isIndispensableRelay, storingVotersOf, votersWithout } from './detours.ts';
+export { diagnose, notesOf } from './diagnose.ts';
+export { mayOverfillEtcd, quotaForEtcd } from './etcd-quota.ts';
+export { isCertificateProblem, mayBeCutOff, type Rejection, rejectionBy, rejectionOf } from './evidence.ts';
 export {
   alarmed,
   type CertificateFacts,
@@ -41,10 +41,10 @@ export {
   shownPriorityOf,
   uptimeOf,
   votersOf,
-} from './facts.js';
-export type { Finding } from './finding.js';
-export { addressKey, hostOf, isLoopback } from './hosts.js';
-export type { Histogram } from './metrics/histogram.js';
-export { type Labels, Metrics } from './metrics/metrics.js';
-export { countedBytes, quotaOf } from './quota.js';
-export { type RecentSlowRequest, recentSlowRequests } from './slow-requests.js';
+} from './facts.ts';
+export type { Finding } from './finding.ts';
+export { addressKey, hostOf, isLoopback } from './hosts.ts';
+export type { Histogram } from './metrics/histogram.ts';
+export { type Labels, Metrics } from './metrics/metrics.ts';
+export { countedBytes, quotaOf } from './quota.ts';
+export { type RecentSlowRequest, recentSlowRequests } from './slow-requests.ts';

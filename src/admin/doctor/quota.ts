@@ -1,8 +1,8 @@
 /** What the members count towards their quota, and what would free some of it. */
-import { bytesText } from '../../base/platform/index.js';
-import { compaction, defragmentation } from './commands.js';
-import { type Facts, type MemberFacts, responding } from './facts.js';
-import type { Finding } from './finding.js';
+import { bytesText } from '../../base/platform/index.ts';
+import { compaction, defragmentation } from './commands.ts';
+import { type Facts, type MemberFacts, responding } from './facts.ts';
+import type { Finding } from './finding.ts';
 
 const QUOTA_USED = 'quoin_quota_used_bytes';
 /** etcd's default, assumed for a member that does not report its quota. */

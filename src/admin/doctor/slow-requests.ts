@@ -2,8 +2,8 @@
  * The slow requests that members report. They are shown separately from the findings, because a slow request need not
  * be a fault.
  */
-import { decodeLossless, statusName } from '../../base/stdx/index.js';
-import type { SlowRequest } from '../../rpc/wire/index.js';
+import { decodeLossless, statusName } from '../../base/stdx/index.ts';
+import type { SlowRequest } from '../../rpc/wire/index.ts';
 
 const SHOWN_MAX = 10;
 

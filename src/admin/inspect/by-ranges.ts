@@ -11,8 +11,8 @@ import {
   spanOfPrefix,
   successorOf,
   Wildcard,
-} from '../../base/stdx/index.js';
-import { type CallOptions, hasReason } from '../../clients/client/index.js';
+} from '../../base/stdx/index.ts';
+import { type CallOptions, hasReason } from '../../clients/client/index.ts';
 import {
   Child,
   type ChildrenRequest,
@@ -24,9 +24,9 @@ import {
   type SearchResponse,
   type UsageRequest,
   type UsageResponse,
-} from '../../rpc/wire/index.js';
-import type { InspectedRpcs } from './ports.js';
-import type { ValuePages } from './value-pages.js';
+} from '../../rpc/wire/index.ts';
+import type { InspectedRpcs } from './ports.ts';
+import type { ValuePages } from './value-pages.ts';
 
 /** etcd walks the rest of the range for every page, so pages of keys are large. */
 const KEYS_PER_PAGE = 5000;

@@ -3,8 +3,8 @@
  * present, whatever the watch's range. So replays begin short, and one key is followed by ranges where that is possible.
  */
 
-import { commonPrefix, type KeySpan, rangeOfSpan, Status } from '../../base/stdx/index.js';
-import { type CallOptions, EtcdError, hasReason } from '../../clients/client/index.js';
+import { commonPrefix, type KeySpan, rangeOfSpan, Status } from '../../base/stdx/index.ts';
+import { type CallOptions, EtcdError, hasReason } from '../../clients/client/index.ts';
 import {
   type Event,
   EventType,
@@ -13,9 +13,9 @@ import {
   type KeyChange,
   type KeyState,
   type KeyValue,
-} from '../../rpc/wire/index.js';
-import { pageLimit } from './by-ranges.js';
-import type { InspectedRpcs, Sleep } from './ports.js';
+} from '../../rpc/wire/index.ts';
+import { pageLimit } from './by-ranges.ts';
+import type { InspectedRpcs, Sleep } from './ports.ts';
 
 const PAGE_REVISIONS_MAX = 5000;
 const WINDOW_GROWTH = 8;

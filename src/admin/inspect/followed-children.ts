@@ -2,16 +2,16 @@
  * Children for a server without the inspection service, when the same page is requested again and again. etcd walks a
  * whole range to count it, so the last response is brought up to date from the changes since.
  */
-import { compareBytes, decodeLatin1, type KeySpan } from '../../base/stdx/index.js';
+import { compareBytes, decodeLatin1, type KeySpan } from '../../base/stdx/index.ts';
 import {
   Child,
   type ChildrenRequest,
   type ChildrenResponse,
   type Event,
   EventType,
-} from '../../rpc/wire/index.js';
-import { childrenByRanges, groupOf, pageLimit, type RangeReader } from './by-ranges.js';
-import { replay, type WatchPorts } from './by-watch.js';
+} from '../../rpc/wire/index.ts';
+import { childrenByRanges, groupOf, pageLimit, type RangeReader } from './by-ranges.ts';
+import { replay, type WatchPorts } from './by-watch.ts';
 
 const PAGES_MAX = 64;
 /** After more revisions than this, counting again is likely to cost less than a replay. */

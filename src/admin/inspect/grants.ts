@@ -1,10 +1,10 @@
 /** A user's permissions, read through etcd's API. */
 
-import { clipSpans, type KeySpan } from '../../base/stdx/index.js';
-import type { CallOptions } from '../../clients/client/index.js';
-import { PermissionType } from '../../rpc/wire/index.js';
-import { PermissionSet, ROOT } from '../../store/auth/index.js';
-import type { InspectedRpcs } from './ports.js';
+import { clipSpans, type KeySpan } from '../../base/stdx/index.ts';
+import type { CallOptions } from '../../clients/client/index.ts';
+import { PermissionType } from '../../rpc/wire/index.ts';
+import { PermissionSet, ROOT } from '../../store/auth/index.ts';
+import type { InspectedRpcs } from './ports.ts';
 
 export interface Grant {
   readonly role: string;

@@ -11,9 +11,9 @@ export {
   grantsOfUser,
   readableSpans,
   writableSpans,
-} from './grants.js';
-export { Inspector } from './inspector.js';
-export { readLeases } from './leases.js';
-export type { InspectedRpcs } from './ports.js';
-export { UsageSum } from './usage-sum.js';
-export { prefixOf, writersSince } from './writers.js';
+} from './grants.ts';
+export { Inspector } from './inspector.ts';
+export { readLeases } from './leases.ts';
+export type { InspectedRpcs } from './ports.ts';
+export { UsageSum } from './usage-sum.ts';
+export { prefixOf, writersSince } from './writers.ts';

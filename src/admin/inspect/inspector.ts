@@ -1,7 +1,7 @@
 /** The inspection service of any cluster. Where the server lacks it, as etcd does, ranges and watches give the same pages. */
 
-import { compareBytes, EMPTY_BYTES, type KeySpan, spanOfPrefix, spanOfRange } from '../../base/stdx/index.js';
-import { type CallOptions, hasReason } from '../../clients/client/index.js';
+import { compareBytes, EMPTY_BYTES, type KeySpan, spanOfPrefix, spanOfRange } from '../../base/stdx/index.ts';
+import { type CallOptions, hasReason } from '../../clients/client/index.ts';
 import {
   ChildrenRequest,
   type ChildrenResponse,
@@ -13,14 +13,14 @@ import {
   type SearchResponse,
   UsageRequest,
   type UsageResponse,
-} from '../../rpc/wire/index.js';
-import { RangeReader, searchByRanges, usageByRanges } from './by-ranges.js';
-import { historyByWatch } from './by-watch.js';
-import { FollowedChildren } from './followed-children.js';
-import { grantsOfUser, readableSpans } from './grants.js';
-import { readLeases } from './leases.js';
-import type { InspectedRpcs, Sleep } from './ports.js';
-import { ValuePages } from './value-pages.js';
+} from '../../rpc/wire/index.ts';
+import { RangeReader, searchByRanges, usageByRanges } from './by-ranges.ts';
+import { historyByWatch } from './by-watch.ts';
+import { FollowedChildren } from './followed-children.ts';
+import { grantsOfUser, readableSpans } from './grants.ts';
+import { readLeases } from './leases.ts';
+import type { InspectedRpcs, Sleep } from './ports.ts';
+import { ValuePages } from './value-pages.ts';
 
 export interface InspectorParts {
   readonly rpc: InspectedRpcs;

@@ -1,7 +1,7 @@
 /** Reads leases through etcd's API, in which each one costs a request. */
-import type { CallOptions } from '../../clients/client/index.js';
-import type { LeaseTimeToLiveResponse } from '../../rpc/wire/index.js';
-import type { InspectedRpcs } from './ports.js';
+import type { CallOptions } from '../../clients/client/index.ts';
+import type { LeaseTimeToLiveResponse } from '../../rpc/wire/index.ts';
+import type { InspectedRpcs } from './ports.ts';
 
 const LEASES_AT_ONCE = 50;
 

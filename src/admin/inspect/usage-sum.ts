@@ -1,6 +1,6 @@
 /** Adds up the pages of Usage in bounded memory. */
-import { equalBytes } from '../../base/stdx/index.js';
-import { Child, type UsageResponse } from '../../rpc/wire/index.js';
+import { equalBytes } from '../../base/stdx/index.ts';
+import { Child, type UsageResponse } from '../../rpc/wire/index.ts';
 
 const LARGEST_KEYS = 10;
 

@@ -2,8 +2,8 @@
  * Reads all values of a large range from etcd, which walks the whole requested range for every page, whatever the limit.
  * Large pages would need few walks, but much of its memory. So a page of keys alone finds the ends of many small ranges.
  */
-import { compareBytes, type KeySpan } from '../../base/stdx/index.js';
-import type { KeyValue } from '../../rpc/wire/index.js';
+import { compareBytes, type KeySpan } from '../../base/stdx/index.ts';
+import type { KeyValue } from '../../rpc/wire/index.ts';
 
 const PAGE_BYTES = 512 * 1024;
 const PAGE_KEYS_MAX = 1000;

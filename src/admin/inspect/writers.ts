@@ -1,8 +1,8 @@
 /** Finds the most written prefixes from the latest changes. */
 
-import { decodeLossless } from '../../base/stdx/index.js';
-import type { CallOptions } from '../../clients/client/index.js';
-import type { Inspector } from './inspector.js';
+import { decodeLossless } from '../../base/stdx/index.ts';
+import type { CallOptions } from '../../clients/client/index.ts';
+import type { Inspector } from './inspector.ts';
 
 const ZERO = Uint8Array.of(0);
 const REVISIONS_SAMPLED = 500;

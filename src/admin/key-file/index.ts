@@ -4,8 +4,8 @@
  * error messages, `pieces.ts` cuts a large file, `prefixes.ts` gives the keys another prefix, and `batches.ts` splits them into batches that the
  * cluster accepts.
  */
-export { BATCH_ITEMS_DEFAULT, batchesOf, isSizeRefusal, sendInParts } from './batches.js';
-export { type Prefixes, proposedPrefixes, relocate, sharedPrefixOf, slashProblemOf } from './prefixes.js';
-export { FILE_PROBLEMS, type FileProblem, hasPosition, KeyFileError } from './problems.js';
-export { type KeyFile, readKeyFile, streamKeyFile } from './read.js';
-export { FILE_FORMATS, type FileEntry, type FileFormat, KeyFileWriter } from './write.js';
+export { BATCH_ITEMS_DEFAULT, batchesOf, isSizeRefusal, sendInParts } from './batches.ts';
+export { type Prefixes, proposedPrefixes, relocate, sharedPrefixOf, slashProblemOf } from './prefixes.ts';
+export { FILE_PROBLEMS, type FileProblem, hasPosition, KeyFileError } from './problems.ts';
+export { type KeyFile, readKeyFile, streamKeyFile } from './read.ts';
+export { FILE_FORMATS, type FileEntry, type FileFormat, KeyFileWriter } from './write.ts';

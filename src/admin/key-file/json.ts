@@ -1,6 +1,6 @@
 /** Parses JSON into nodes that know their position. `JSON.parse` gives none, rounds lease IDs and hides repeated fields. */
 import { printParseErrorCode, visit } from 'jsonc-parser';
-import { type FileProblem, KeyFileError, positionIn } from './problems.js';
+import { type FileProblem, KeyFileError, positionIn } from './problems.ts';
 
 export type JsonNode = { readonly at: number } & (
   | { readonly kind: 'object'; readonly fields: Map<string, JsonNode> }

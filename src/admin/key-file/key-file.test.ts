@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { isUtf8 } from 'node:buffer';
 import { test } from 'node:test';
-import { decodeLossless } from '../../base/stdx/index.js';
-import { batchesOf, FILE_FORMATS, type FileEntry, KeyFileWriter, readKeyFile } from './index.js';
+import { decodeLossless } from '../../base/stdx/index.ts';
+import { batchesOf, FILE_FORMATS, type FileEntry, KeyFileWriter, readKeyFile } from './index.ts';
 
 const read = (file: string | Buffer, isBase64 = false) => readKeyFile(Buffer.from(file as Buffer), isBase64);
 const EVERY_BYTE = decodeLossless(Uint8Array.from({ length: 256 }, (_, byte) => byte));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../base/stdx/index.js';
-import { type FileEntry, KeyFileError, KeyFileWriter, readKeyFile, streamKeyFile } from './index.js';
-import { PieceCutter } from './pieces.js';
+import { Prng } from '../../base/stdx/index.ts';
+import { type FileEntry, KeyFileError, KeyFileWriter, readKeyFile, streamKeyFile } from './index.ts';
+import { PieceCutter } from './pieces.ts';
 
 const ENTRIES: FileEntry[] = Array.from({ length: 12 }, (_, i) => ({
   key: `/名字/${i}`,

@@ -1,5 +1,5 @@
 /** Cuts a large file into pieces that are each a valid file, so that no reader has to hold all of it. */
-import { ByteWriter, concatBytes, decodeLatin1, encodeUtf8 } from '../../base/stdx/index.js';
+import { ByteWriter, concatBytes, decodeLatin1, encodeUtf8 } from '../../base/stdx/index.ts';
 
 const PIECE_BYTES = 1024 * 1024;
 const LIST_START = /"(?:keys|kvs)"\s*:\s*\[$/;

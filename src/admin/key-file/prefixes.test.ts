@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeLossless } from '../../base/stdx/index.js';
-import { proposedPrefixes, slashProblemOf } from './prefixes.js';
-import { readKeyFile } from './read.js';
-import { FILE_FORMATS, KeyFileWriter } from './write.js';
+import { encodeLossless } from '../../base/stdx/index.ts';
+import { proposedPrefixes, slashProblemOf } from './prefixes.ts';
+import { readKeyFile } from './read.ts';
+import { FILE_FORMATS, KeyFileWriter } from './write.ts';
 
 const entriesOf = (...keys: string[]) => keys.map((key) => ({ key, value: 'value' }));
 

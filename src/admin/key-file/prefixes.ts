@@ -1,5 +1,5 @@
 /** Gives the keys of a file another prefix. */
-import type { FileEntry } from './write.js';
+import type { FileEntry } from './write.ts';
 
 /** The longest prefix that all keys share and that ends with a slash, or '' if there is none. */
 export function sharedPrefixOf(entries: readonly FileEntry[]): string {

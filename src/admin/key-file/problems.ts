@@ -1,5 +1,5 @@
 /** What can be wrong with a file. `{detail}` stands for the name or the text that was found. */
-import { printable } from '../../base/stdx/index.js';
+import { printable } from '../../base/stdx/index.ts';
 
 export const FILE_PROBLEMS = {
   empty: 'The file is empty.',

@@ -1,9 +1,9 @@
 /** Reads both formats of an export, and the JSON of `etcdctl get` and of the gateway. Where a file is ambiguous, it stops. */
-import { decodeBase64, decodeLossless, fileText } from '../../base/stdx/index.js';
-import { type JsonNode, parseJson } from './json.js';
-import { PieceCutter } from './pieces.js';
-import { type FileProblem, KeyFileError, type Position, positionIn, START } from './problems.js';
-import { BINARY, type FileEntry } from './write.js';
+import { decodeBase64, decodeLossless, fileText } from '../../base/stdx/index.ts';
+import { type JsonNode, parseJson } from './json.ts';
+import { PieceCutter } from './pieces.ts';
+import { type FileProblem, KeyFileError, type Position, positionIn, START } from './problems.ts';
+import { BINARY, type FileEntry } from './write.ts';
 
 export interface KeyFile {
   readonly entries: readonly FileEntry[];

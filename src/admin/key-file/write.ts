@@ -2,7 +2,7 @@
  * Writes an export, one key to a line. `text` has keys and values as strings, and base64 only for those that are not
  * text. `base64` has the form of `get --write-out=json`.
  */
-import { encodeLossless } from '../../base/stdx/index.js';
+import { encodeLossless } from '../../base/stdx/index.ts';
 
 export const FILE_FORMATS = ['text', 'base64'] as const;
 export type FileFormat = (typeof FILE_FORMATS)[number];

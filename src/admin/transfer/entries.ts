@@ -1,10 +1,10 @@
 /** Compares and writes keys that come from outside the cluster: from a file, or from the editor. */
 
-import { decodeLossless, encodeLossless, equalBytes } from '../../base/stdx/index.js';
-import type { CallOptions } from '../../clients/client/index.js';
-import type { KeyValue } from '../../rpc/wire/index.js';
-import { type FileEntry, sendInParts } from '../key-file/index.js';
-import { type Committed, commitWrites, leaseChecker, type Write, type WriteClient } from './write.js';
+import { decodeLossless, encodeLossless, equalBytes } from '../../base/stdx/index.ts';
+import type { CallOptions } from '../../clients/client/index.ts';
+import type { KeyValue } from '../../rpc/wire/index.ts';
+import { type FileEntry, sendInParts } from '../key-file/index.ts';
+import { type Committed, commitWrites, leaseChecker, type Write, type WriteClient } from './write.ts';
 
 export interface KeyEntry {
   readonly key: Uint8Array;

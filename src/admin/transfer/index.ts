@@ -12,9 +12,9 @@ export {
   type KeyEntry,
   putEntries,
   readKeys,
-} from './entries.js';
-export { applyMoves, type Move, planMoves } from './move.js';
-export { FIRST_PAGE_KEYS, type PageSize, readPage, type Scan, type ScanPage, TOOL_PAGE } from './scan.js';
+} from './entries.ts';
+export { applyMoves, type Move, planMoves } from './move.ts';
+export { FIRST_PAGE_KEYS, type PageSize, readPage, type Scan, type ScanPage, TOOL_PAGE } from './scan.ts';
 export {
   type Committed,
   commitWrites,
@@ -22,4 +22,4 @@ export {
   leaseChecker,
   type Write,
   type WriteClient,
-} from './write.js';
+} from './write.ts';

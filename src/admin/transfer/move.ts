@@ -1,10 +1,10 @@
 /** Copies and renames keys. A key's new name appears in the same transaction in which its old one goes, so none is lost. */
 
-import { concatBytes, equalBytes, successorOf } from '../../base/stdx/index.js';
-import type { CallOptions } from '../../clients/client/index.js';
-import type { KeyValue } from '../../rpc/wire/index.js';
-import { readKeys } from './entries.js';
-import { commitWrites, type Guard, type Write, type WriteClient } from './write.js';
+import { concatBytes, equalBytes, successorOf } from '../../base/stdx/index.ts';
+import type { CallOptions } from '../../clients/client/index.ts';
+import type { KeyValue } from '../../rpc/wire/index.ts';
+import { readKeys } from './entries.ts';
+import { commitWrites, type Guard, type Write, type WriteClient } from './write.ts';
 
 /** Below etcd's default limit of 128 operations. */
 const LOOKUP_KEYS = 100;

@@ -1,10 +1,10 @@
 /** Reads a range page by page, at one revision. */
 
-import { clipSpans, type KeySpan, rangeOfSpan, successorOf } from '../../base/stdx/index.js';
-import { type CallOptions, hasReason } from '../../clients/client/index.js';
-import type { KeyValue, RangeResponse } from '../../rpc/wire/index.js';
-import { grantsOfUser, type InspectedRpcs, readableSpans } from '../inspect/index.js';
-import { isSizeRefusal } from '../key-file/index.js';
+import { clipSpans, type KeySpan, rangeOfSpan, successorOf } from '../../base/stdx/index.ts';
+import { type CallOptions, hasReason } from '../../clients/client/index.ts';
+import type { KeyValue, RangeResponse } from '../../rpc/wire/index.ts';
+import { grantsOfUser, type InspectedRpcs, readableSpans } from '../inspect/index.ts';
+import { isSizeRefusal } from '../key-file/index.ts';
 
 export interface PageSize {
   readonly keysMax: number;

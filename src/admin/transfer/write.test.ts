@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commitWrites, type WriteClient } from './write.js';
+import { commitWrites, type WriteClient } from './write.ts';
 
 /** A cluster that refuses every transaction for its size. The key was last written at `before`, and at `between` just before the put. */
 function clusterWith(before: number, between = before) {

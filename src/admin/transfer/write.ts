@@ -3,10 +3,10 @@
  * not changed since it was seen. A key is written with the lease that it had. If that lease has ended, nothing is
  * written: a lock without a lease would never be released, so only the user may decide to drop one.
  */
-import { decodeLossless, Status } from '../../base/stdx/index.js';
-import { type Draft, EtcdError, hasReason, type Rpcs } from '../../clients/client/index.js';
-import { type Compare, CompareResult, CompareTarget, type RequestOp } from '../../rpc/wire/index.js';
-import { isSizeRefusal } from '../key-file/index.js';
+import { decodeLossless, Status } from '../../base/stdx/index.ts';
+import { type Draft, EtcdError, hasReason, type Rpcs } from '../../clients/client/index.ts';
+import { type Compare, CompareResult, CompareTarget, type RequestOp } from '../../rpc/wire/index.ts';
+import { isSizeRefusal } from '../key-file/index.ts';
 
 /** The calls carry the caller's credentials, so the cluster checks the permissions. */
 export interface WriteClient {

@@ -1,10 +1,10 @@
 /** Carries out a plan. Each key is written only if it has not changed since the plan was made. */
-import { decodeLossless } from '../../base/stdx/index.js';
-import { sendInParts } from '../key-file/index.js';
-import { commitWrites, type Write } from '../transfer/index.js';
-import { UNEXPLAINED_FAILURES_MAX } from './limits.js';
-import type { UndoClient } from './past.js';
-import { type GoneLeases, isMade, type UndoChange, type UndoPlan } from './plan.js';
+import { decodeLossless } from '../../base/stdx/index.ts';
+import { sendInParts } from '../key-file/index.ts';
+import { commitWrites, type Write } from '../transfer/index.ts';
+import { UNEXPLAINED_FAILURES_MAX } from './limits.ts';
+import type { UndoClient } from './past.ts';
+import { type GoneLeases, isMade, type UndoChange, type UndoPlan } from './plan.ts';
 
 export interface ApplyOptions {
   /** Leaves out the keys that were written since the plan was made, instead of stopping at them. */

@@ -1,11 +1,11 @@
 /** The changes of a key or range that the store still has. */
 
-import type { Clock, Timer } from '../../base/platform/index.js';
-import type { Rpcs } from '../../clients/client/index.js';
-import { EventType, type KeyValue } from '../../rpc/wire/index.js';
-import { PROGRESS_REQUEST_MS } from './limits.js';
-import { type KeyRange, storedPast } from './past.js';
-import { UndoError } from './plan.js';
+import type { Clock, Timer } from '../../base/platform/index.ts';
+import type { Rpcs } from '../../clients/client/index.ts';
+import { EventType, type KeyValue } from '../../rpc/wire/index.ts';
+import { PROGRESS_REQUEST_MS } from './limits.ts';
+import { type KeyRange, storedPast } from './past.ts';
+import { UndoError } from './plan.ts';
 
 export interface HistoryClient {
   readonly kv: Pick<Rpcs['kv'], 'range'>;

@@ -10,11 +10,11 @@
  * `planRevert` undoes only the given revisions. Its preview must also show `plan.changedSince`. Every preview must
  * show what `findLeftOut` finds.
  */
-export { type ApplyOptions, applyUndo, type UndoResult } from './apply.js';
-export { type HistoryClient, type KeyChange, type StoredHistory, storedHistory } from './history.js';
-export { findLeftOut, type LeftOut, type Revisions, revisionsText, spansOf, spanText } from './left-out.js';
-export { CHECK_TIMEOUT_MS } from './limits.js';
-export { isCompacted, type KeyRange, type Past, storedPast, type UndoClient } from './past.js';
+export { type ApplyOptions, applyUndo, type UndoResult } from './apply.ts';
+export { type HistoryClient, type KeyChange, type StoredHistory, storedHistory } from './history.ts';
+export { findLeftOut, type LeftOut, type Revisions, revisionsText, spansOf, spanText } from './left-out.ts';
+export { CHECK_TIMEOUT_MS } from './limits.ts';
+export { isCompacted, type KeyRange, type Past, storedPast, type UndoClient } from './past.ts';
 export {
   dropsLease,
   type GoneLeases,
@@ -24,6 +24,6 @@ export {
   UndoError,
   type UndoOptions,
   type UndoPlan,
-} from './plan.js';
-export { type Mistake, planRevert, planRevertOf, type RevertPlan } from './revert.js';
-export { approximateTime, isStored } from './stored-revision.js';
+} from './plan.ts';
+export { type Mistake, planRevert, planRevertOf, type RevertPlan } from './revert.ts';
+export { approximateTime, isStored } from './stored-revision.ts';

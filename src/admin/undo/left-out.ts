@@ -2,12 +2,12 @@
  * Finds what an undo leaves out of the changes that it takes back. A transaction can change keys on both sides of the
  * undo's range, and a long rename takes several transactions. Undoing only the new name of a key deletes it under both.
  */
-import { compareBytes, decodeLatin1, EMPTY_BYTES, spanOfRange } from '../../base/stdx/index.js';
-import { type CallOptions, EtcdError, rangeOfPrefix } from '../../clients/client/index.js';
-import type { KeyChange, RevisionChanges } from '../../rpc/wire/index.js';
-import type { Inspector } from '../inspect/index.js';
-import { CHECKED_REVISIONS_MAX, LEFT_OUT_KEYS_MAX, RENAME_GAP_REVISIONS } from './limits.js';
-import type { KeyRange } from './past.js';
+import { compareBytes, decodeLatin1, EMPTY_BYTES, spanOfRange } from '../../base/stdx/index.ts';
+import { type CallOptions, EtcdError, rangeOfPrefix } from '../../clients/client/index.ts';
+import type { KeyChange, RevisionChanges } from '../../rpc/wire/index.ts';
+import type { Inspector } from '../inspect/index.ts';
+import { CHECKED_REVISIONS_MAX, LEFT_OUT_KEYS_MAX, RENAME_GAP_REVISIONS } from './limits.ts';
+import type { KeyRange } from './past.ts';
 
 /** It includes both ends. */
 export interface Revisions {

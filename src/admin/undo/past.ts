@@ -1,9 +1,9 @@
 /** The keys of a range at an earlier revision. */
 
-import { compareBytes, successorOf } from '../../base/stdx/index.js';
-import { EtcdError, type KeyRange, type Rpcs } from '../../clients/client/index.js';
-import type { KeyValue } from '../../rpc/wire/index.js';
-import { PAGE_KEYS, PAGE_KEYS_MAX, SMALL_PAGE_BYTES } from './limits.js';
+import { compareBytes, successorOf } from '../../base/stdx/index.ts';
+import { EtcdError, type KeyRange, type Rpcs } from '../../clients/client/index.ts';
+import type { KeyValue } from '../../rpc/wire/index.ts';
+import { PAGE_KEYS, PAGE_KEYS_MAX, SMALL_PAGE_BYTES } from './limits.ts';
 
 export type { KeyRange };
 

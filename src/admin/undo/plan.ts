@@ -2,12 +2,12 @@
  * Compares a range with an earlier state of it, and plans the guarded transactions that restore that state. It writes
  * nothing.
  */
-import { copyOf, equalBytes } from '../../base/stdx/index.js';
-import type { KeyValue } from '../../rpc/wire/index.js';
-import { BATCH_ITEMS_DEFAULT, batchesOf } from '../key-file/index.js';
-import { leaseChecker } from '../transfer/index.js';
-import { CHANGE_OVERHEAD_BYTES, PAGE_KEYS, PLAN_BYTES_DEFAULT, PLAN_TRIES } from './limits.js';
-import { isCompacted, type KeyRange, type Past, sideBySide, storedPast, type UndoClient } from './past.js';
+import { copyOf, equalBytes } from '../../base/stdx/index.ts';
+import type { KeyValue } from '../../rpc/wire/index.ts';
+import { BATCH_ITEMS_DEFAULT, batchesOf } from '../key-file/index.ts';
+import { leaseChecker } from '../transfer/index.ts';
+import { CHANGE_OVERHEAD_BYTES, PAGE_KEYS, PLAN_BYTES_DEFAULT, PLAN_TRIES } from './limits.ts';
+import { isCompacted, type KeyRange, type Past, sideBySide, storedPast, type UndoClient } from './past.ts';
 
 /** The undo cannot be planned. `message` is for the user. */
 export class UndoError extends Error {

@@ -1,11 +1,11 @@
 /** Plans to take back the revisions of one mistake, and nothing that happened after them. It writes nothing. */
-import type { Clock, Timer } from '../../base/platform/index.js';
-import { compareBytes, decodeLatin1 } from '../../base/stdx/index.js';
-import { FilterType } from '../../rpc/wire/index.js';
-import type { HistoryClient } from './history.js';
-import { PROGRESS_REQUEST_MS, WATCH_SILENCE_MS } from './limits.js';
-import type { KeyRange, Past, UndoClient } from './past.js';
-import { planBetween, transactionsOf, type UndoChange, type UndoOptions, type UndoPlan } from './plan.js';
+import type { Clock, Timer } from '../../base/platform/index.ts';
+import { compareBytes, decodeLatin1 } from '../../base/stdx/index.ts';
+import { FilterType } from '../../rpc/wire/index.ts';
+import type { HistoryClient } from './history.ts';
+import { PROGRESS_REQUEST_MS, WATCH_SILENCE_MS } from './limits.ts';
+import type { KeyRange, Past, UndoClient } from './past.ts';
+import { planBetween, transactionsOf, type UndoChange, type UndoOptions, type UndoPlan } from './plan.ts';
 
 /** The states just before the first revision of a mistake, and at its last one. */
 export interface Mistake {

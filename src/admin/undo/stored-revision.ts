@@ -1,9 +1,9 @@
 /** What a cluster knows about one of its revisions. */
 
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
-import { EtcdError, type Rpcs, rangeOfPrefix } from '../../clients/client/index.js';
-import { isCompacted, type KeyRange, type UndoClient } from './past.js';
-import { revisionFrom } from './plan.js';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
+import { EtcdError, type Rpcs, rangeOfPrefix } from '../../clients/client/index.ts';
+import { isCompacted, type KeyRange, type UndoClient } from './past.ts';
+import { revisionFrom } from './plan.ts';
 
 /** False if the revision is compacted. Rejects with an UndoError if it is in the future. */
 export async function isStored(client: UndoClient, range: KeyRange, revision: number): Promise<boolean> {

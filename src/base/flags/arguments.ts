@@ -1,5 +1,5 @@
 /** Flags and arguments of a command line, by their types. */
-import type { ParsedCommand } from './pflag.js';
+import type { ParsedCommand } from './pflag.ts';
 
 export class Arguments {
   readonly #parsed: ParsedCommand;

@@ -2,8 +2,8 @@
  * Finds the command that a command line names. Flags may appear between its words, and a word may be an
  * unambiguous prefix.
  */
-import type { ToolFlag } from './pflag.js';
-import { commandSuggestion } from './suggestions.js';
+import type { ToolFlag } from './pflag.ts';
+import { commandSuggestion } from './suggestions.ts';
 
 export interface FoundCommand<Command> {
   /** Undefined if the line names a group of commands, or nothing. */

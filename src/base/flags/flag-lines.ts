@@ -1,5 +1,5 @@
 /** The lines of `--help` for the flags of a command-line tool. */
-import type { ToolFlag, ToolFlagValue } from './pflag.js';
+import type { ToolFlag, ToolFlagValue } from './pflag.ts';
 
 /** `textOf` writes a default that is neither empty nor a duration. */
 export function flagLines(

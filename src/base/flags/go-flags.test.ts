@@ -8,7 +8,7 @@ import {
   parseFlags,
   parseFlagValue,
   parseInteger,
-} from './go-flags.js';
+} from './go-flags.ts';
 
 function spec(name: string, kind: FlagKind, more: Partial<FlagSpec> = {}): FlagSpec {
   return { name, kind, default: '', usage: '', status: 'works', ...more };

@@ -3,7 +3,7 @@
  * `-f=v` or `-f v`, a boolean takes a value only after `=`, parsing stops at the first word that is not a
  * flag or after `--`, the last occurrence wins.
  */
-import { flagSuggestion } from './suggestions.js';
+import { flagSuggestion } from './suggestions.ts';
 
 export type FlagKind = 'string' | 'bool' | 'int' | 'uint' | 'duration' | 'list';
 

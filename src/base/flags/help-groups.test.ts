@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type HelpGroup, helpSections } from './help-groups.js';
+import { type HelpGroup, helpSections } from './help-groups.ts';
 
 test('every item is listed once, in the order of the groups and of their names', () => {
   const groups: HelpGroup[] = [

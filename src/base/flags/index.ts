@@ -5,7 +5,7 @@
  * subcommand, `flag-lines.ts` and `help-groups.ts` format `--help`, and `retired-flags.ts` lists etcd's flags that have
  * no replacement. Each program defines its own flags. Start with `go-flags.ts`.
  */
-export { findCommand } from './command-tree.js';
-export { flagLines } from './flag-lines.js';
-export { parseDuration } from './go-flags.js';
-export { parseToolFlags, type ToolFlag, ToolFlagError, type ToolFlagValue } from './pflag.js';
+export { findCommand } from './command-tree.ts';
+export { flagLines } from './flag-lines.ts';
+export { parseDuration } from './go-flags.ts';
+export { parseToolFlags, type ToolFlag, ToolFlagError, type ToolFlagValue } from './pflag.ts';

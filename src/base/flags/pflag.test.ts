@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseToolFlags, type ToolFlag } from './pflag.js';
-import { similarNames } from './suggestions.js';
+import { parseToolFlags, type ToolFlag } from './pflag.ts';
+import { similarNames } from './suggestions.ts';
 
 const FLAGS: readonly ToolFlag[] = [
   { name: 'interactive', kind: 'bool', short: 'i', default: false, usage: '' },

@@ -2,8 +2,8 @@
  * The grammar of Go's `pflag`, which etcd's tools follow: `--f=v`, `--f v`, `-w=v`, `-w v`, `-wv`; flags and arguments in
  * any order until `--`; a boolean takes a value only after `=`; short booleans combine (`-iw json`); a list is a line of CSV.
  */
-import { INTEGER_MAX, parseDuration, parseInteger } from './go-flags.js';
-import { flagSuggestion } from './suggestions.js';
+import { INTEGER_MAX, parseDuration, parseInteger } from './go-flags.ts';
+import { flagSuggestion } from './suggestions.ts';
 
 /**
  * A parsed value. A duration is in milliseconds. `strings` and `stringArray` may be given repeatedly, and only `strings`

@@ -3,7 +3,7 @@
  * with harmless values, so they are accepted with a note. A value that asks for behaviour that no longer
  * exists is rejected.
  */
-import type { FlagKind, FlagSpec, FlagValue } from './go-flags.js';
+import type { FlagKind, FlagSpec, FlagValue } from './go-flags.ts';
 
 interface Retired {
   readonly kind: FlagKind;

@@ -11,7 +11,7 @@ export {
   heapWantedFor,
   memoryNeededFor,
   WARNING_SHARE,
-} from './capacity.js';
+} from './capacity.ts';
 export {
   type Memory,
   type MemoryPlan,
@@ -19,4 +19,4 @@ export {
   type MemoryUse,
   memoryPlan,
   UNLIMITED_PLAN,
-} from './plan.js';
+} from './plan.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { dataBytesMax, heapNeededFor, heapWantedFor, MIB, memoryNeededFor } from './capacity.js';
-import { type Memory, type MemoryPlan, memoryPlan } from './plan.js';
+import { dataBytesMax, heapNeededFor, heapWantedFor, MIB, memoryNeededFor } from './capacity.ts';
+import { type Memory, type MemoryPlan, memoryPlan } from './plan.ts';
 
 const GIB = 1024 * MIB;
 const SHARES = Array.from({ length: 21 }, (_, i) => i / 20);

@@ -12,7 +12,7 @@ import {
   MIB,
   PROGRAM_HEAP,
   SMALL_OVERHEAD,
-} from './capacity.js';
+} from './capacity.ts';
 
 export type MemorySource = 'flag' | 'cgroup' | 'parent-cgroup' | 'machine';
 

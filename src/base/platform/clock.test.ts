@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
-import { setAlignedTimer } from './clock.js';
+import { ManualClock } from '../../../tests/support/fixtures/manual-clock.ts';
+import { setAlignedTimer } from './clock.ts';
 
 test('aligned timers fire together, and one that is set just before a multiple waits for the next', () => {
   const clock = new ManualClock();

@@ -7,12 +7,12 @@
  * requests under overload. Start with `clock.ts`, `disk.ts` and `byte-stream.ts`, whose comments state what an
  * implementation must guarantee.
  */
-export type { ByteStream, ByteStreamHandlers } from './byte-stream.js';
-export { type Clock, setAlignedTimer, type Timer } from './clock.js';
-export type { Disk, DiskErrorCode, DiskFile, DiskFileMode, DiskOperation } from './disk.js';
-export { DISK_ERROR_CODES, DiskError } from './disk.js';
-export type { HttpCall, HttpCaller, HttpCallHandlers, OutgoingRequest } from './http-caller.js';
-export type { HttpClient, HttpClientResponse } from './http-client.js';
+export type { ByteStream, ByteStreamHandlers } from './byte-stream.ts';
+export { type Clock, setAlignedTimer, type Timer } from './clock.ts';
+export type { Disk, DiskErrorCode, DiskFile, DiskFileMode, DiskOperation } from './disk.ts';
+export { DISK_ERROR_CODES, DiskError } from './disk.ts';
+export type { HttpCall, HttpCaller, HttpCallHandlers, OutgoingRequest } from './http-caller.ts';
+export type { HttpClient, HttpClientResponse } from './http-client.ts';
 export type {
   BodyFlow,
   BodyReader,
@@ -22,9 +22,9 @@ export type {
   HttpResponse,
   QueryLike,
   Respond,
-} from './http-exchange.js';
-export { SlowRequestLines } from './log-limit.js';
-export type { LogLevel, LogSink, Progress } from './log-sink.js';
+} from './http-exchange.ts';
+export { SlowRequestLines } from './log-limit.ts';
+export type { LogLevel, LogSink, Progress } from './log-sink.ts';
 export {
   bytesText,
   databaseSizeFields,
@@ -32,14 +32,14 @@ export {
   durationText,
   goDuration,
   mebibytesText,
-} from './log-text.js';
-export type { PasswordHasher } from './password-hasher.js';
-export type { Processor } from './processor.js';
-export { diskReserveFor, PAGES_PER_QUOTA_MAX, quotaFitting } from './quota-disk.js';
-export type { Random } from './random.js';
-export { REFUSAL_REASONS, type RefusalReason } from './refusal-reasons.js';
-export { Refusals } from './refusals.js';
-export type { Phase, PhaseMark, PhaseRecorder, Step } from './request-steps.js';
-export type { TemporaryFile, TemporaryFiles } from './temporary-files.js';
-export { parseTime, TimeTextError, timeText } from './time-text.js';
-export type { SignedLogin, TokenSigner } from './token-signer.js';
+} from './log-text.ts';
+export type { PasswordHasher } from './password-hasher.ts';
+export type { Processor } from './processor.ts';
+export { diskReserveFor, PAGES_PER_QUOTA_MAX, quotaFitting } from './quota-disk.ts';
+export type { Random } from './random.ts';
+export { REFUSAL_REASONS, type RefusalReason } from './refusal-reasons.ts';
+export { Refusals } from './refusals.ts';
+export type { Phase, PhaseMark, PhaseRecorder, Step } from './request-steps.ts';
+export type { TemporaryFile, TemporaryFiles } from './temporary-files.ts';
+export { parseTime, TimeTextError, timeText } from './time-text.ts';
+export type { SignedLogin, TokenSigner } from './token-signer.ts';

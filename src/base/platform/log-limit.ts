@@ -1,4 +1,4 @@
-import type { LogSink } from './log-sink.js';
+import type { LogSink } from './log-sink.ts';
 
 const LINES_MAX = 10;
 const PERIOD_MS = 10_000;

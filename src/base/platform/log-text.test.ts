@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { bytesText, durationText, goDuration } from './log-text.js';
+import { bytesText, durationText, goDuration } from './log-text.ts';
 
 test('times read as Go prints them', () => {
   const expected: [number, string][] = [

@@ -1,6 +1,6 @@
-import type { Clock } from './clock.js';
-import type { LogSink } from './log-sink.js';
-import { REFUSAL_REASONS, type RefusalReason } from './refusal-reasons.js';
+import type { Clock } from './clock.ts';
+import type { LogSink } from './log-sink.ts';
+import { REFUSAL_REASONS, type RefusalReason } from './refusal-reasons.ts';
 
 /** Logging must not worsen an overload. */
 const LINE_INTERVAL_MS = 60_000;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../stdx/index.js';
-import { parseTime, timeText } from './time-text.js';
+import { Prng } from '../stdx/index.ts';
+import { parseTime, timeText } from './time-text.ts';
 
 const NOW = Date.parse('2026-12-26T06:02:00Z');
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listenToActivity } from './activity.js';
-import { ByteWriter } from './byte-writer.js';
-import { copyOf } from './bytes.js';
+import { listenToActivity } from './activity.ts';
+import { ByteWriter } from './byte-writer.ts';
+import { copyOf } from './bytes.ts';
 
 const MIB = 2 ** 20;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { areSameUrls, canonicalAddress, includesUrl } from './address.js';
+import { areSameUrls, canonicalAddress, includesUrl } from './address.ts';
 
 test('every pattern of zeros is shortened as the URL standard does it', () => {
   for (let zeros = 0; zeros < 256; zeros++) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeBase64 } from './base64.js';
-import { Prng } from './prng.js';
+import { decodeBase64 } from './base64.ts';
+import { Prng } from './prng.ts';
 
 test('equals the system library in both directions', () => {
   const prng = new Prng(1);

@@ -1,5 +1,5 @@
 /** Base64 with the standard alphabet (RFC 4648, section 4), padded, or raw: without padding. */
-import type { ByteWriter } from './byte-writer.js';
+import type { ByteWriter } from './byte-writer.ts';
 
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 

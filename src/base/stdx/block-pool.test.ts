@@ -7,7 +7,7 @@ import {
   limitFreeBlocks,
   takeBlock,
   takeLargeBlock,
-} from './block-pool.js';
+} from './block-pool.ts';
 
 test('the pool keeps as many blocks as were needed since it was last checked', () => {
   for (const take of [takeBlock, () => takeLargeBlock(2 * BLOCK_BYTES)]) {

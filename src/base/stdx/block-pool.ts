@@ -10,8 +10,8 @@
  *
  * In tests, a block is overwritten when it is given back, so that a further holder reads wrong bytes at once (tests/support/poison.cjs).
  */
-import { allocateBytes } from './activity.js';
-import { assert } from './assert.js';
+import { allocateBytes } from './activity.ts';
+import { assert } from './assert.ts';
 
 export const BLOCK_BYTES = 65_536;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BucketHistogram, exponentialBounds } from './bucket-histogram.js';
-import { Prng } from './prng.js';
+import { BucketHistogram, exponentialBounds } from './bucket-histogram.ts';
+import { Prng } from './prng.ts';
 
 test('bounds grow by a factor', () => {
   assert.deepEqual(exponentialBounds(0.001, 2, 5), [0.001, 0.002, 0.004, 0.008, 0.016]);

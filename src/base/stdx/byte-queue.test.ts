@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.js';
-import { ByteQueue } from './byte-queue.js';
-import { Prng } from './prng.js';
+import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.ts';
+import { ByteQueue } from './byte-queue.ts';
+import { Prng } from './prng.ts';
 
 test('a queue returns what was pushed while others overwrite the blocks that it drops, seed 3', () => {
   const prng = new Prng(3);

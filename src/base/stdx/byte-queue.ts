@@ -2,9 +2,9 @@
  * Bytes in the order of their arrival, in blocks that are used again. No view of a block leaves this file, so a block can be
  * reused whatever became of the bytes that were read from it.
  */
-import { allocateBytes } from './activity.js';
-import { assert } from './assert.js';
-import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.js';
+import { allocateBytes } from './activity.ts';
+import { assert } from './assert.ts';
+import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.ts';
 
 export class ByteQueue {
   readonly #blocks: Uint8Array[] = [];

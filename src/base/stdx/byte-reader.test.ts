@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { ByteReader, MalformedError } from './byte-reader.js';
-import { ByteWriter } from './byte-writer.js';
+import { ByteReader, MalformedError } from './byte-reader.ts';
+import { ByteWriter } from './byte-writer.ts';
 
 const TWO_63 = 2n ** 63n;
 

@@ -3,8 +3,8 @@
  * varint longer than ten bytes and a length beyond the end throw {@link MalformedError}, which callers turn into a
  * status. One reader can be reused for many messages by `reset`.
  */
-import { EMPTY_BYTES } from './bytes.js';
-import { decodeUtf8 } from './utf8.js';
+import { EMPTY_BYTES } from './bytes.ts';
+import { decodeUtf8 } from './utf8.ts';
 
 /** The bytes are not what the format allows. `message` is shown to the peer. */
 export class MalformedError extends Error {

@@ -4,9 +4,9 @@
  * `buf` and `len` are public so that a hot encoder can `reserve` once and then store bytes itself. `buf` is replaced
  * when it grows: read it again after anything that may reserve.
  */
-import { allocateBytes } from './activity.js';
-import { copyBytes } from './bytes.js';
-import { encodeUtf8 } from './utf8.js';
+import { allocateBytes } from './activity.ts';
+import { copyBytes } from './bytes.ts';
+import { encodeUtf8 } from './utf8.ts';
 
 export class ByteWriter {
   buf: Uint8Array;

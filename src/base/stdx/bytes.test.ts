@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareSlices, copyBytes } from './bytes.js';
+import { compareSlices, copyBytes } from './bytes.ts';
 
 test('a copy of any length changes its bytes and no others', () => {
   const source = Uint8Array.from({ length: 100 }, (_, i) => i + 1);

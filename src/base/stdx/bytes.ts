@@ -1,5 +1,5 @@
 /** Byte strings: plain `Uint8Array`, compared as unsigned bytes, shorter first on a common prefix. */
-import { allocateBytes } from './activity.js';
+import { allocateBytes } from './activity.ts';
 
 export const EMPTY_BYTES: Uint8Array = new Uint8Array(0);
 

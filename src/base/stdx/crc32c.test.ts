@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { concatBytes } from './bytes.js';
-import { crc32c, RunningCrc32c } from './crc32c.js';
-import { Prng } from './prng.js';
+import { concatBytes } from './bytes.ts';
+import { crc32c, RunningCrc32c } from './crc32c.ts';
+import { Prng } from './prng.ts';
 
 test('a running checksum is that of its pieces, whatever their sizes and whenever it is read', () => {
   const prng = new Prng(1);

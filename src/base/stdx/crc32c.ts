@@ -1,5 +1,5 @@
 /** CRC-32C (Castagnoli, RFC 3720 appendix B.4), slice-by-8. etcd uses it for HashKV, WAL records and snapshots. */
-import { copyBytes, viewOf } from './bytes.js';
+import { copyBytes, viewOf } from './bytes.ts';
 
 const TABLES: Uint32Array[] = [];
 for (let k = 0; k < 8; k++) TABLES.push(new Uint32Array(256));

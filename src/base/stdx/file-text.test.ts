@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fileText } from './file-text.js';
+import { fileText } from './file-text.ts';
 
 const TEXT = 'name: größe 🐘\r\n# второй\n';
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');

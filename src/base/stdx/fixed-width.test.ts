@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { putUint32BE, putUint32LE, readUint32BE, readUint32LE } from './fixed-width.js';
-import { Prng } from './prng.js';
+import { putUint32BE, putUint32LE, readUint32BE, readUint32LE } from './fixed-width.ts';
+import { Prng } from './prng.ts';
 
 test('reads and writes the same as a DataView', () => {
   const prng = new Prng(1);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { allocateWithHeadroom, HEADROOM_CONTENT_BYTES_MIN, prependInPlace } from './headroom.js';
+import { allocateWithHeadroom, HEADROOM_CONTENT_BYTES_MIN, prependInPlace } from './headroom.ts';
 
 const HEADER = Uint8Array.of(1, 2);
 

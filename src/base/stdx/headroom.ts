@@ -1,5 +1,5 @@
 /** Large buffers with unused space in front of them, so that a header can be added without copying the content. */
-import { allocateBytes } from './activity.js';
+import { allocateBytes } from './activity.ts';
 
 /** Enough for the header of a log entry, unless its user's name is very long. */
 const HEADROOM_BYTES = 256;

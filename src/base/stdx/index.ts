@@ -5,17 +5,17 @@
  * Start with `assert.ts`, `bytes.ts`, `byte-reader.ts` and `byte-writer.ts`, which most of the code uses. `piece.ts`
  * explains how a large message is held as a list of pieces, in memory or in a temporary file.
  */
-export { allocateBytes, listenToActivity, noteActivity } from './activity.js';
-export { areSameUrls, canonicalAddress, canonicalUrl, includesUrl } from './address.js';
-export { AssertionError, assert, must, unreachable } from './assert.js';
-export { attempt, interruptFor, isAttempting, type Loading, whenLoaded } from './attempt.js';
+export { allocateBytes, listenToActivity, noteActivity } from './activity.ts';
+export { areSameUrls, canonicalAddress, canonicalUrl, includesUrl } from './address.ts';
+export { AssertionError, assert, must, unreachable } from './assert.ts';
+export { attempt, interruptFor, isAttempting, type Loading, whenLoaded } from './attempt.ts';
 export {
   badBase64At,
   decodeBase64,
   decodeRawBase64,
   encodeRawBase64,
   writeBase64,
-} from './base64.js';
+} from './base64.ts';
 export {
   BLOCK_BYTES,
   dropUnusedBlocks,
@@ -24,11 +24,11 @@ export {
   takeBlock,
   takeBlockFor,
   takeLargeBlock,
-} from './block-pool.js';
-export { BucketHistogram, exponentialBounds } from './bucket-histogram.js';
-export { ByteQueue } from './byte-queue.js';
-export { ByteReader, MalformedError } from './byte-reader.js';
-export { ByteWriter, varintLength } from './byte-writer.js';
+} from './block-pool.ts';
+export { BucketHistogram, exponentialBounds } from './bucket-histogram.ts';
+export { ByteQueue } from './byte-queue.ts';
+export { ByteReader, MalformedError } from './byte-reader.ts';
+export { ByteWriter, varintLength } from './byte-writer.ts';
 export {
   compareBytes,
   compareSlices,
@@ -41,10 +41,10 @@ export {
   equalBytes,
   successorOf,
   viewOf,
-} from './bytes.js';
-export { crc32c, type NativeCrc, RunningCrc32c, useNativeCrc32c } from './crc32c.js';
-export { DamageError, untilDamage } from './damage.js';
-export { fileText, NOT_TEXT } from './file-text.js';
+} from './bytes.ts';
+export { crc32c, type NativeCrc, RunningCrc32c, useNativeCrc32c } from './crc32c.ts';
+export { DamageError, untilDamage } from './damage.ts';
+export { fileText, NOT_TEXT } from './file-text.ts';
 export {
   putUint32BE,
   putUint32LE,
@@ -52,9 +52,9 @@ export {
   readUint32BE,
   readUint32LE,
   readUint64LE,
-} from './fixed-width.js';
-export { Status, statusName } from './grpc-status.js';
-export { allocateWithHeadroom, HEADROOM_CONTENT_BYTES_MIN, prependInPlace } from './headroom.js';
+} from './fixed-width.ts';
+export { Status, statusName } from './grpc-status.ts';
+export { allocateWithHeadroom, HEADROOM_CONTENT_BYTES_MIN, prependInPlace } from './headroom.ts';
 export {
   afterSeparator,
   clipSpans,
@@ -63,10 +63,10 @@ export {
   rangeOfSpan,
   spanOfPrefix,
   spanOfRange,
-} from './key-span.js';
-export { decodeLossless, encodeLossless } from './lossless-text.js';
-export { mergeSorted } from './merge-sort.js';
-export { partitionPoint } from './partition-point.js';
+} from './key-span.ts';
+export { decodeLossless, encodeLossless } from './lossless-text.ts';
+export { mergeSorted } from './merge-sort.ts';
+export { partitionPoint } from './partition-point.ts';
 export {
   discardPieces,
   type FilePiece,
@@ -79,11 +79,11 @@ export {
   movePieces,
   type Piece,
   type PieceFile,
-} from './piece.js';
-export { PieceReader } from './piece-reader.js';
-export { PieceWriter } from './piece-writer.js';
-export { Prng } from './prng.js';
-export { RecentMap } from './recent-map.js';
+} from './piece.ts';
+export { PieceReader } from './piece-reader.ts';
+export { PieceWriter } from './piece-writer.ts';
+export { Prng } from './prng.ts';
+export { RecentMap } from './recent-map.ts';
 export {
   hasCredentials,
   hexEscapes,
@@ -93,8 +93,8 @@ export {
   shellWord,
   withoutPassword,
   withoutPasswords,
-} from './safe-text.js';
-export { asciiLowerCase, firstLiteralOf, nameOfShown, patternOfShown, shownName } from './shown-name.js';
-export { Slab, type SlabSizes } from './slab.js';
-export { decodeUtf8, EXCERPT_CHARACTERS_MAX, encodeUtf8, excerptOf, isUtf8 } from './utf8.js';
-export { Wildcard } from './wildcard.js';
+} from './safe-text.ts';
+export { asciiLowerCase, firstLiteralOf, nameOfShown, patternOfShown, shownName } from './shown-name.ts';
+export { Slab, type SlabSizes } from './slab.ts';
+export { decodeUtf8, EXCERPT_CHARACTERS_MAX, encodeUtf8, excerptOf, isUtf8 } from './utf8.ts';
+export { Wildcard } from './wildcard.ts';

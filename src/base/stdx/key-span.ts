@@ -1,5 +1,5 @@
 /** Half-open intervals of keys, and the tree that a separator makes of keys. */
-import { compareBytes, copyOf, successorOf } from './bytes.js';
+import { compareBytes, copyOf, successorOf } from './bytes.ts';
 
 export interface KeySpan {
   readonly start: Uint8Array;

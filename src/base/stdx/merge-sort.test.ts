@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mergeSorted } from './merge-sort.js';
-import { Prng } from './prng.js';
+import { mergeSorted } from './merge-sort.ts';
+import { Prng } from './prng.ts';
 
 test('numbers are sorted in slices, however much of them is in order before', () => {
   const prng = new Prng(5);

@@ -1,7 +1,7 @@
 /** Reads a message that lies in pieces, and releases each piece when it has been read. Throws {@link LostPieceError}. */
-import { assert } from './assert.js';
-import { giveBlockBack } from './block-pool.js';
-import { ByteReader } from './byte-reader.js';
+import { assert } from './assert.ts';
+import { giveBlockBack } from './block-pool.ts';
+import { ByteReader } from './byte-reader.ts';
 import {
   discardPieces,
   heldBytesOfPieces,
@@ -10,7 +10,7 @@ import {
   loadPiece,
   type MemoryPiece,
   type Piece,
-} from './piece.js';
+} from './piece.ts';
 
 const VARINT_BYTES_MAX = 10;
 

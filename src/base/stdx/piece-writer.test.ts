@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.js';
-import { concatBytes } from './bytes.js';
-import { joinPieces, type MemoryPiece } from './piece.js';
-import { PieceWriter } from './piece-writer.js';
-import { Prng } from './prng.js';
+import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.ts';
+import { concatBytes } from './bytes.ts';
+import { joinPieces, type MemoryPiece } from './piece.ts';
+import { PieceWriter } from './piece-writer.ts';
+import { Prng } from './prng.ts';
 
 test('the pieces add up to the written bytes, whether copied or referenced', () => {
   const seed = Number(process.env['SEED'] ?? 3);

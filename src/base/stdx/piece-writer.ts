@@ -5,11 +5,11 @@
  * Before a record is written to `out`, {@link makeRoom} begins a new block if it does not fit; letting the block grow
  * instead is also correct, but copies its contents.
  */
-import { allocateBytes } from './activity.js';
-import { assert } from './assert.js';
-import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.js';
-import { ByteWriter } from './byte-writer.js';
-import { copyOf } from './bytes.js';
+import { allocateBytes } from './activity.ts';
+import { assert } from './assert.ts';
+import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.ts';
+import { ByteWriter } from './byte-writer.ts';
+import { copyOf } from './bytes.ts';
 import {
   heldBytesOfPieces,
   lengthOfPieces,
@@ -17,7 +17,7 @@ import {
   movePieces,
   type Piece,
   type PieceFile,
-} from './piece.js';
+} from './piece.ts';
 
 /** A block is taken when there is something to write. */
 const FIRST_BYTES = 16;

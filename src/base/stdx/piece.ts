@@ -1,6 +1,6 @@
 /** A long message is a list of pieces. They lie in memory or, if that is short, in a temporary file. */
-import { assert } from './assert.js';
-import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.js';
+import { assert } from './assert.ts';
+import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.ts';
 
 export interface MemoryPiece {
   readonly bytes: Uint8Array;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from './prng.js';
-import { RecentMap } from './recent-map.js';
+import { Prng } from './prng.ts';
+import { RecentMap } from './recent-map.ts';
 
 test('agrees with a map, whatever stays and whatever goes', () => {
   const seed = Number(process.env['SEED'] ?? 20261223);

@@ -1,5 +1,5 @@
 /** Makes text from the cluster safe to show and to paste into a shell. */
-import { encodeLossless } from './lossless-text.js';
+import { encodeLossless } from './lossless-text.ts';
 
 /** Control characters, invisible formatting, and bytes that are not UTF-8. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeLossless } from './lossless-text.js';
-import { nameOfShown, patternOfShown, shownName } from './shown-name.js';
-import { Wildcard } from './wildcard.js';
+import { encodeLossless } from './lossless-text.ts';
+import { nameOfShown, patternOfShown, shownName } from './shown-name.ts';
+import { Wildcard } from './wildcard.ts';
 
 test('every name has a unique display form, by which it can be found', () => {
   const parts = ['', 'a', ' ', '\\', 'x0a', '\n', '*', '\u00a0', '\udcff', '\u200d', '👩'];

@@ -1,6 +1,6 @@
 /** Shows a key so that no other key looks the same, and reads what was shown back. */
-import { decodeLossless, encodeLossless } from './lossless-text.js';
-import { hexEscapes, printable } from './safe-text.js';
+import { decodeLossless, encodeLossless } from './lossless-text.ts';
+import { hexEscapes, printable } from './safe-text.ts';
 
 /** A backslash that could be read as part of an escape, white space at either end, and spaces that look like U+0020. */
 const AMBIGUOUS = /\\(?=[\\*\s\p{C}]|x[0-9a-fA-F]{2})|^\s|\s$|(?![ \u3000])\p{Zs}/gu;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Slab } from './slab.js';
+import { Slab } from './slab.ts';
 
 test('pieces keep their bytes while others are written, whatever their size', () => {
   const slab = new Slab({ first: 16, others: 64, pieceMax: 32 });

@@ -2,8 +2,8 @@
  * Memory for small pieces that live for a while: an array buffer for each would cost more than filling it. A slab lives as
  * long as one of its pieces.
  */
-import { assert } from './assert.js';
-import { ByteWriter } from './byte-writer.js';
+import { assert } from './assert.ts';
+import { ByteWriter } from './byte-writer.ts';
 
 export interface SlabSizes {
   /** The size of the first slab, which is separate because there may be few pieces. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeLossless, encodeLossless } from './lossless-text.js';
-import { decodeUtf8 } from './utf8.js';
+import { decodeLossless, encodeLossless } from './lossless-text.ts';
+import { decodeUtf8 } from './utf8.ts';
 
 test('a long text is decoded in runs, wherever their ends fall', () => {
   for (let shift = 0; shift < 5; shift++) {

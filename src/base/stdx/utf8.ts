@@ -1,6 +1,6 @@
 /** UTF-8 without a platform: pure code has no `TextEncoder`. */
-import { allocateBytes } from './activity.js';
-import { copyOf } from './bytes.js';
+import { allocateBytes } from './activity.ts';
+import { copyOf } from './bytes.ts';
 
 /** Encodes a string; a lone surrogate becomes U+FFFD. */
 export function encodeUtf8(text: string): Uint8Array {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from './prng.js';
-import { encodeUtf8 } from './utf8.js';
-import { Wildcard } from './wildcard.js';
+import { Prng } from './prng.ts';
+import { encodeUtf8 } from './utf8.ts';
+import { Wildcard } from './wildcard.ts';
 
 const find = (pattern: string, text: string, matchCase = false): number =>
   new Wildcard(encodeUtf8(pattern), matchCase).find(encodeUtf8(text));

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
-import { ClosedLoop, type LoopOptions } from './closed-loop.js';
-import { FakeServer } from './fake-server.js';
-import { Measurement } from './measurement.js';
-import type { LoadConnection } from './rpc.js';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
+import { ClosedLoop, type LoopOptions } from './closed-loop.ts';
+import { FakeServer } from './fake-server.ts';
+import { Measurement } from './measurement.ts';
+import type { LoadConnection } from './rpc.ts';
 
 const WORKLOAD = { path: '/test.Echo/Call', nextRequest: () => EMPTY_BYTES };
 

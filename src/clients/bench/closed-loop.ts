@@ -7,12 +7,12 @@
  * cell, and nothing allocated: a client's callback is made once.
  */
 
-import { assert } from '../../base/stdx/index.js';
-import { Status } from '../../rpc/transport/index.js';
-import { RATE_TICK_MS } from './limits.js';
-import type { Measurement } from './measurement.js';
-import { Pacer } from './pacer.js';
-import type { LoadConnection, Metadata } from './rpc.js';
+import { assert } from '../../base/stdx/index.ts';
+import { Status } from '../../rpc/transport/index.ts';
+import { RATE_TICK_MS } from './limits.ts';
+import type { Measurement } from './measurement.ts';
+import { Pacer } from './pacer.ts';
+import type { LoadConnection, Metadata } from './rpc.ts';
 
 /** Where requests come from. */
 export interface UnaryWorkload {

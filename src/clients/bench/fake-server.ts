@@ -1,6 +1,6 @@
 /** An in-memory server for the unit tests. Responses arrive in order, one step of virtual time apart. */
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
-import type { Endpoint, LoadConnection, LoadStream, Metadata, UnaryDone } from './rpc.js';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
+import type { Endpoint, LoadConnection, LoadStream, Metadata, UnaryDone } from './rpc.ts';
 
 export interface FakeCall {
   readonly path: string;

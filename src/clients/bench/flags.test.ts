@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ParsedCommand, parseCommandLine, usageText } from './flags.js';
-import { Options, optionsProblem, TOOL } from './options.js';
+import { type ParsedCommand, parseCommandLine, usageText } from './flags.ts';
+import { Options, optionsProblem, TOOL } from './options.ts';
 
 function parse(line: string): ParsedCommand {
   const parsed = parseCommandLine(TOOL, line.split(' '));

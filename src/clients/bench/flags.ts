@@ -6,7 +6,7 @@ import {
   type ToolFlag,
   ToolFlagError,
   type ToolFlagValue,
-} from '../../base/flags/index.js';
+} from '../../base/flags/index.ts';
 
 export interface CommandSpec {
   readonly name: string;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../base/stdx/index.js';
-import { Histogram } from './histogram.js';
+import { Prng } from '../../base/stdx/index.ts';
+import { Histogram } from './histogram.ts';
 
 /** The definition: the first sorted sample whose rank · 100 / n reaches the percentage. */
 function percentileOf(sorted: readonly number[], percent: number): number {

@@ -6,8 +6,8 @@
  * and four numbers, allocates nothing, and costs the same for one sample or a billion; fastest, slowest, average and
  * standard deviation are exact, percentiles are within half a bucket.
  */
-import { assert } from '../../base/stdx/index.js';
-import { LATENCY_UNITS_MAX } from './limits.js';
+import { assert } from '../../base/stdx/index.ts';
+import { LATENCY_UNITS_MAX } from './limits.ts';
 
 const UNITS_PER_MS = 10_000;
 const SUB_BITS = 9;

@@ -5,11 +5,11 @@
  * `session.ts` opens the connections, `workloads.ts` and `watch-workload.ts` define the requests, and `closed-loop.ts`
  * sends them. `measurement.ts` collects the latencies, and `report.ts` prints them.
  */
-export { Histogram, type HistogramRow } from './histogram.js';
-export { COMPACT, call, PUT, RANGE, STATUS, TXN } from './kv-calls.js';
-export { ProgressBar, type ProgressOutput } from './progress-bar.js';
-export type { JsonReport } from './report.js';
-export { encodePut, encodeRange, PUT_PATH, RANGE_PATH, TXN_PATH } from './requests.js';
+export { Histogram, type HistogramRow } from './histogram.ts';
+export { COMPACT, call, PUT, RANGE, STATUS, TXN } from './kv-calls.ts';
+export { ProgressBar, type ProgressOutput } from './progress-bar.ts';
+export type { JsonReport } from './report.ts';
+export { encodePut, encodeRange, PUT_PATH, RANGE_PATH, TXN_PATH } from './requests.ts';
 export {
   CallError,
   type Connect,
@@ -21,6 +21,6 @@ export {
   type Metadata,
   parseEndpoint,
   type UnaryDone,
-} from './rpc.js';
-export { type BenchPorts, runBench } from './run.js';
-export { prefixEnd } from './workloads.js';
+} from './rpc.ts';
+export { type BenchPorts, runBench } from './run.ts';
+export { prefixEnd } from './workloads.ts';

@@ -2,7 +2,7 @@
  * Keys as etcd's benchmark makes them: a fixed number of bytes that begin with the key's number as a zig-zag varint
  * and are zero after it.
  */
-import type { Prng } from '../../base/stdx/index.js';
+import type { Prng } from '../../base/stdx/index.ts';
 
 /** The length of the varint for key number `n`. */
 export function keyNumberBytes(n: number): number {

@@ -1,8 +1,8 @@
 /** Single calls with whole messages, used to prepare a measured load and to check its results. */
 
-import { ByteWriter } from '../../base/stdx/index.js';
-import { KV_METHODS, MAINTENANCE_METHODS, type Method } from '../client/index.js';
-import { callUnary, type LoadConnection, type Metadata } from './rpc.js';
+import { ByteWriter } from '../../base/stdx/index.ts';
+import { KV_METHODS, MAINTENANCE_METHODS, type Method } from '../client/index.ts';
+import { callUnary, type LoadConnection, type Metadata } from './rpc.ts';
 
 export const { range: RANGE, put: PUT, txn: TXN, compact: COMPACT } = KV_METHODS;
 export const STATUS = MAINTENANCE_METHODS.status;

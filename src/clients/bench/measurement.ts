@@ -3,9 +3,9 @@
  * took.
  */
 
-import { Histogram } from './histogram.js';
-import { ERROR_TEXTS_MAX } from './limits.js';
-import type { SecondSamples } from './second-samples.js';
+import { Histogram } from './histogram.ts';
+import { ERROR_TEXTS_MAX } from './limits.ts';
+import type { SecondSamples } from './second-samples.ts';
 
 const OTHER_ERRORS = '(other errors)';
 

@@ -1,7 +1,7 @@
 /** The tool's commands and flags, with etcd's names and defaults, and their typed form. */
-import type { ToolFlag, ToolFlagValue } from '../../base/flags/index.js';
-import { must } from '../../base/stdx/index.js';
-import type { CommandSpec, ParsedCommand, ToolSpec } from './flags.js';
+import type { ToolFlag, ToolFlagValue } from '../../base/flags/index.ts';
+import { must } from '../../base/stdx/index.ts';
+import type { CommandSpec, ParsedCommand, ToolSpec } from './flags.ts';
 
 function flag(name: string, kind: ToolFlag['kind'], value: ToolFlagValue, usage: string): ToolFlag {
   return { name, kind, short: '', default: value, usage };

@@ -2,7 +2,7 @@
  * Holds requests to a rate: tokens accrue with time, one lets one request go. What was not used accrues for
  * {@link RATE_BURST_MS} at most, so a pause is not followed by a flood.
  */
-import { RATE_BURST_MS } from './limits.js';
+import { RATE_BURST_MS } from './limits.ts';
 
 export class Pacer {
   readonly #perMs: number;

@@ -1,7 +1,7 @@
 /**
  * A progress line, redrawn in place: ` 707 / 1000   70.70% 3s`. Drawn only on a terminal, so that logs stay clean.
  */
-import { PROGRESS_INTERVAL_MS } from './limits.js';
+import { PROGRESS_INTERVAL_MS } from './limits.ts';
 
 export interface ProgressOutput {
   write(text: string): void;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Measurement } from './measurement.js';
-import { formatReport, toJsonReport } from './report.js';
+import { Measurement } from './measurement.ts';
+import { formatReport, toJsonReport } from './report.ts';
 
 function measure(latenciesMs: readonly number[], elapsedMs: number): Measurement {
   const measurement = new Measurement();

@@ -2,8 +2,8 @@
  * A measurement as text, in the shape of etcd's own benchmark report (times in seconds with four decimals), so that
  * what reads one reads the other; and as a JSON value for scripts (times in milliseconds).
  */
-import type { HistogramRow } from './histogram.js';
-import type { Measurement } from './measurement.js';
+import type { HistogramRow } from './histogram.ts';
+import type { Measurement } from './measurement.ts';
 
 export const PERCENTILES = [10, 25, 50, 75, 90, 95, 99, 99.9] as const;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteWriter, encodeUtf8, Prng } from '../../base/stdx/index.js';
-import { KeySequence, keyNumberBytes, writeKey } from './key-sequence.js';
+import { ByteWriter, encodeUtf8, Prng } from '../../base/stdx/index.ts';
+import { KeySequence, keyNumberBytes, writeKey } from './key-sequence.ts';
 import {
   encodePut,
   encodeRange,
@@ -10,7 +10,7 @@ import {
   putTemplate,
   txnPutTemplate,
   WatchResponseReader,
-} from './requests.js';
+} from './requests.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 

@@ -2,8 +2,8 @@
  * Request bytes of the measured calls (field numbers: etcd's rpc.proto). They are built once; a put's key is
  * changed in place, because a run that encodes every request again measures its own encoder.
  */
-import { assert, ByteReader, ByteWriter } from '../../base/stdx/index.js';
-import { keyNumberBytes, writeKey } from './key-sequence.js';
+import { assert, ByteReader, ByteWriter } from '../../base/stdx/index.ts';
+import { keyNumberBytes, writeKey } from './key-sequence.ts';
 
 export const RANGE_PATH = '/etcdserverpb.KV/Range';
 export const PUT_PATH = '/etcdserverpb.KV/Put';

@@ -3,8 +3,8 @@
  * are copied before a call returns, so that one buffer serves all of them; responses are passed as (buffer,
  * start, end).
  */
-import { Status } from '../../rpc/transport/index.js';
-import { CALL_TIMEOUT_MS } from './limits.js';
+import { Status } from '../../rpc/transport/index.ts';
+import { CALL_TIMEOUT_MS } from './limits.ts';
 
 export type Metadata = readonly (readonly [string, string])[];
 

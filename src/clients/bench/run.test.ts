@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteReader, encodeUtf8 } from '../../base/stdx/index.js';
-import { FakeServer } from './fake-server.js';
-import { progressLine } from './progress-bar.js';
-import { encodeRange, PUT_PATH, RANGE_PATH } from './requests.js';
-import { parseEndpoint } from './rpc.js';
-import { runBench } from './run.js';
-import { prefixEnd } from './workloads.js';
+import { ByteReader, encodeUtf8 } from '../../base/stdx/index.ts';
+import { FakeServer } from './fake-server.ts';
+import { progressLine } from './progress-bar.ts';
+import { encodeRange, PUT_PATH, RANGE_PATH } from './requests.ts';
+import { parseEndpoint } from './rpc.ts';
+import { runBench } from './run.ts';
+import { prefixEnd } from './workloads.ts';
 
 interface Outcome {
   readonly code: number;

@@ -1,17 +1,17 @@
 /** The tool from its command line to its exit code; the outside world comes in as {@link BenchPorts}. */
-import { unreachable } from '../../base/stdx/index.js';
-import { ClosedLoop, type UnaryWorkload } from './closed-loop.js';
-import { type ParsedCommand, parseCommandLine, usageText } from './flags.js';
-import { Measurement } from './measurement.js';
-import { Options, optionsProblem, TOOL } from './options.js';
-import { ProgressBar, type ProgressOutput } from './progress-bar.js';
-import { formatReport, toJsonReport } from './report.js';
-import type { Connect } from './rpc.js';
-import { SecondSamples } from './second-samples.js';
-import { openSession, type Session } from './session.js';
-import { formatTable, TABLE_ROWS, type TableResult, tableLoop, writeTableKey } from './table.js';
-import { WatchLoad } from './watch-workload.js';
-import { putWorkload, rangeWorkload, txnPutWorkload } from './workloads.js';
+import { unreachable } from '../../base/stdx/index.ts';
+import { ClosedLoop, type UnaryWorkload } from './closed-loop.ts';
+import { type ParsedCommand, parseCommandLine, usageText } from './flags.ts';
+import { Measurement } from './measurement.ts';
+import { Options, optionsProblem, TOOL } from './options.ts';
+import { ProgressBar, type ProgressOutput } from './progress-bar.ts';
+import { formatReport, toJsonReport } from './report.ts';
+import type { Connect } from './rpc.ts';
+import { SecondSamples } from './second-samples.ts';
+import { openSession, type Session } from './session.ts';
+import { formatTable, TABLE_ROWS, type TableResult, tableLoop, writeTableKey } from './table.ts';
+import { WatchLoad } from './watch-workload.ts';
+import { putWorkload, rangeWorkload, txnPutWorkload } from './workloads.ts';
 
 export interface BenchPorts {
   readonly connect: Connect;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SecondSamples } from './second-samples.js';
+import { SecondSamples } from './second-samples.ts';
 
 test('each second has a row, empty ones too', () => {
   const samples = new SecondSamples(100, 7_000_000);

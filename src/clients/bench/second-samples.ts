@@ -2,7 +2,7 @@
  * Latency and throughput second by second, for `--sample`: a CSV in the form of etcd's benchmark, with latencies as
  * Go prints durations. Seconds in which nothing was answered have a row of zeros.
  */
-import { goDuration } from '../../base/platform/index.js';
+import { goDuration } from '../../base/platform/index.ts';
 
 interface Second {
   count: number;

@@ -1,5 +1,5 @@
 /** The connections of a run: opened together, spread over the endpoints, authenticated once. */
-import { AUTHENTICATE_PATH, decodeToken, encodeAuthenticate } from './requests.js';
+import { AUTHENTICATE_PATH, decodeToken, encodeAuthenticate } from './requests.ts';
 import {
   type Connect,
   callUnary,
@@ -8,7 +8,7 @@ import {
   type LoadTls,
   type Metadata,
   parseEndpoint,
-} from './rpc.js';
+} from './rpc.ts';
 
 export interface Session {
   readonly connections: readonly LoadConnection[];

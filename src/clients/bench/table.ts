@@ -4,12 +4,12 @@
  * own), so the comparison of interest is between two servers run on one machine; the published column says what is
  * usual.
  */
-import { EMPTY_BYTES, encodeUtf8 } from '../../base/stdx/index.js';
-import { ClosedLoop } from './closed-loop.js';
-import type { Measurement } from './measurement.js';
-import { encodePut, encodeRange, PUT_PATH, RANGE_PATH } from './requests.js';
-import { callUnary } from './rpc.js';
-import type { Session } from './session.js';
+import { EMPTY_BYTES, encodeUtf8 } from '../../base/stdx/index.ts';
+import { ClosedLoop } from './closed-loop.ts';
+import type { Measurement } from './measurement.ts';
+import { encodePut, encodeRange, PUT_PATH, RANGE_PATH } from './requests.ts';
+import { callUnary } from './rpc.ts';
+import type { Session } from './session.ts';
 
 export interface TableRow {
   readonly clients: number;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
-import { Event, KeyValue, PutRequest, WatchRequest, WatchResponse } from '../../rpc/wire/index.js';
-import type { LoadConnection, LoadStream, UnaryDone } from './rpc.js';
-import { runBench } from './run.js';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
+import { Event, KeyValue, PutRequest, WatchRequest, WatchResponse } from '../../rpc/wire/index.ts';
+import type { LoadConnection, LoadStream, UnaryDone } from './rpc.ts';
+import { runBench } from './run.ts';
 
 /** Faults on purpose. */
 interface Faults {

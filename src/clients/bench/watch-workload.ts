@@ -5,13 +5,13 @@
  * An event's latency is counted from the sending of the put that caused it to its arrival at the watcher. The put's
  * value is its number, by which an arriving event finds its start, so put and watch need no common revision.
  */
-import { Prng } from '../../base/stdx/index.js';
-import { Status } from '../../rpc/transport/index.js';
-import { ClosedLoop } from './closed-loop.js';
-import { KeySequence, writeKey } from './key-sequence.js';
-import { EVENT_SILENCE_MAX_MS, PROGRESS_INTERVAL_MS, WATCH_VALUE_BYTES } from './limits.js';
-import { Measurement } from './measurement.js';
-import type { Options } from './options.js';
+import { Prng } from '../../base/stdx/index.ts';
+import { Status } from '../../rpc/transport/index.ts';
+import { ClosedLoop } from './closed-loop.ts';
+import { KeySequence, writeKey } from './key-sequence.ts';
+import { EVENT_SILENCE_MAX_MS, PROGRESS_INTERVAL_MS, WATCH_VALUE_BYTES } from './limits.ts';
+import { Measurement } from './measurement.ts';
+import type { Options } from './options.ts';
 import {
   encodeWatchCreate,
   keySizeProblem,
@@ -19,9 +19,9 @@ import {
   putTemplate,
   WATCH_PATH,
   WatchResponseReader,
-} from './requests.js';
-import type { LoadStream } from './rpc.js';
-import type { Session } from './session.js';
+} from './requests.ts';
+import type { LoadStream } from './rpc.ts';
+import type { Session } from './session.ts';
 
 const SEED = 1;
 

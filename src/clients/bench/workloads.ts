@@ -1,8 +1,8 @@
 /** The workloads of unary calls: what each request of `range`, `put` and `txn-put` asks for. */
-import { encodeUtf8, Prng } from '../../base/stdx/index.js';
-import type { UnaryWorkload } from './closed-loop.js';
-import { KeySequence } from './key-sequence.js';
-import type { Options } from './options.js';
+import { encodeUtf8, Prng } from '../../base/stdx/index.ts';
+import type { UnaryWorkload } from './closed-loop.ts';
+import { KeySequence } from './key-sequence.ts';
+import type { Options } from './options.ts';
 import {
   encodeRange,
   keySizeProblem,
@@ -11,7 +11,7 @@ import {
   RANGE_PATH,
   TXN_PATH,
   txnPutTemplate,
-} from './requests.js';
+} from './requests.ts';
 
 /** Equal runs write equal keys and values in equal order. */
 const SEED = 1;

@@ -1,5 +1,5 @@
 /** Checks of the options that every client takes, whatever it runs on. */
-import { BOOLEAN, isObject, LIMIT, MILLISECONDS, rule, STRING } from './checks/values.js';
+import { BOOLEAN, isObject, LIMIT, MILLISECONDS, rule, STRING } from './checks/values.ts';
 
 export const CLIENT_RULES = {
   user: rule(

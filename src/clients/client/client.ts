@@ -1,20 +1,20 @@
 /** A client of one cluster. */
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
-import { Maintenance } from './admin/maintenance.js';
-import { Members } from './admin/members.js';
-import { Auth, Roles, Users } from './admin/users.js';
-import { checkMessage } from './checks/messages.js';
-import { OptionRules } from './checks/options.js';
-import { CALL_OPTIONS, CALL_RULES, type CallOptions } from './engine/call-options.js';
-import { Engine, type EngineOptions } from './engine/engine.js';
-import { keepSyncing, type ListMembers, syncEndpoints } from './engine/member-sync.js';
-import type { ClientPorts } from './engine/ports.js';
-import { type ClientEvents, type ClientStatus, StatusTracker } from './engine/status.js';
-import { contextOf } from './keys/context.js';
-import { partOptions } from './keys/options.js';
-import type { Lease, LeaseObserver } from './lease/lease.js';
-import { Namespace } from './namespace.js';
-import { Rpcs } from './rpc/rpc.js';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
+import { Maintenance } from './admin/maintenance.ts';
+import { Members } from './admin/members.ts';
+import { Auth, Roles, Users } from './admin/users.ts';
+import { checkMessage } from './checks/messages.ts';
+import { OptionRules } from './checks/options.ts';
+import { CALL_OPTIONS, CALL_RULES, type CallOptions } from './engine/call-options.ts';
+import { Engine, type EngineOptions } from './engine/engine.ts';
+import { keepSyncing, type ListMembers, syncEndpoints } from './engine/member-sync.ts';
+import type { ClientPorts } from './engine/ports.ts';
+import { type ClientEvents, type ClientStatus, StatusTracker } from './engine/status.ts';
+import { contextOf } from './keys/context.ts';
+import { partOptions } from './keys/options.ts';
+import type { Lease, LeaseObserver } from './lease/lease.ts';
+import { Namespace } from './namespace.ts';
+import { Rpcs } from './rpc/rpc.ts';
 
 export interface ClientOptions extends EngineOptions {
   /**

@@ -1,6 +1,6 @@
 /** Events with the method names of Node.js's `EventEmitter`, which pure code cannot import. */
-import type { Clock } from '../../base/platform/index.js';
-import { invalidArgument } from './errors.js';
+import type { Clock } from '../../base/platform/index.ts';
+import { invalidArgument } from './errors.ts';
 
 interface Subscription {
   readonly event: PropertyKey;

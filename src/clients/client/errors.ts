@@ -1,7 +1,7 @@
 /** Everything the client throws or rejects with. */
-import { Status } from '../../base/stdx/index.js';
-import { jsonOf } from './json.js';
-import { type ErrorReason, reasonOf } from './reasons.js';
+import { Status } from '../../base/stdx/index.ts';
+import { jsonOf } from './json.ts';
+import { type ErrorReason, reasonOf } from './reasons.ts';
 
 export interface ErrorDetails {
   /** Default: derived from the code and the message. */

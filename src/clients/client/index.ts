@@ -8,11 +8,11 @@
  *
  * Start with `client.ts` and `namespace.ts` for the API, and with `engine/engine.ts` to follow a request.
  */
-export { onAbort } from './abort.js';
-export type { Alarm, Maintenance } from './admin/maintenance.js';
-export type { Members } from './admin/members.js';
-export type { Access, Auth, KeySelection, RolePermission, Roles, Users } from './admin/users.js';
-export { NAMES_CLUSTER, OptionRules, type Warn, withWord } from './checks/options.js';
+export { onAbort } from './abort.ts';
+export type { Alarm, Maintenance } from './admin/maintenance.ts';
+export type { Members } from './admin/members.ts';
+export type { Access, Auth, KeySelection, RolePermission, Roles, Users } from './admin/users.ts';
+export { NAMES_CLUSTER, OptionRules, type Warn, withWord } from './checks/options.ts';
 export {
   ANYTHING,
   BOOLEAN,
@@ -26,32 +26,32 @@ export {
   rule,
   SIGNAL,
   STRING,
-} from './checks/values.js';
-export { Client, type ClientOptions } from './client.js';
-export { CLIENT_CRITICAL, CLIENT_RULES } from './client-rules.js';
-export type { CallOptions } from './engine/call-options.js';
+} from './checks/values.ts';
+export { Client, type ClientOptions } from './client.ts';
+export { CLIENT_CRITICAL, CLIENT_RULES } from './client-rules.ts';
+export type { CallOptions } from './engine/call-options.ts';
 export {
   type Endpoint,
   mayFollow,
   parseEndpoint,
   parseEndpoints,
   refuseCredentials,
-} from './engine/endpoint.js';
-export { Engine, type EngineOptions } from './engine/engine.js';
-export { isMemberUnfit, nextStep } from './engine/fate.js';
-export type { Link } from './engine/link.js';
-export type { User } from './engine/login.js';
-export { syncEndpoints } from './engine/member-sync.js';
+} from './engine/endpoint.ts';
+export { Engine, type EngineOptions } from './engine/engine.ts';
+export { isMemberUnfit, nextStep } from './engine/fate.ts';
+export type { Link } from './engine/link.ts';
+export type { User } from './engine/login.ts';
+export { syncEndpoints } from './engine/member-sync.ts';
 export {
   type CallTrace,
   type ClientPorts,
   MisconfiguredError,
   type Simulation,
   type Tracer,
-} from './engine/ports.js';
-export type { ClientEvents, ClientStatus } from './engine/status.js';
-export type { StreamCall } from './engine/stream-call.js';
-export { retry } from './engine/timers.js';
+} from './engine/ports.ts';
+export type { ClientEvents, ClientStatus } from './engine/status.ts';
+export type { StreamCall } from './engine/stream-call.ts';
+export { retry } from './engine/timers.ts';
 export {
   CancelledError,
   CompactedError,
@@ -62,7 +62,7 @@ export {
   invalidArgument,
   isTransient,
   LeaseLostError,
-} from './errors.js';
+} from './errors.ts';
 export {
   bytes,
   type Codec,
@@ -71,12 +71,12 @@ export {
   json,
   type StandardSchema,
   text,
-} from './keys/codec.js';
-export type { Entry } from './keys/entry.js';
-export { decodeKey, encodeKey, type Key, type KeyRange, prefixEnd, rangeOfPrefix } from './keys/key.js';
-export { type DeleteResult, Keyspace, type PutResult } from './keys/keyspace.js';
-export type { Listing } from './keys/listing.js';
-export type { Operations } from './keys/operations.js';
+} from './keys/codec.ts';
+export type { Entry } from './keys/entry.ts';
+export { decodeKey, encodeKey, type Key, type KeyRange, prefixEnd, rangeOfPrefix } from './keys/key.ts';
+export { type DeleteResult, Keyspace, type PutResult } from './keys/keyspace.ts';
+export type { Listing } from './keys/listing.ts';
+export type { Operations } from './keys/operations.ts';
 export type {
   DeleteAllOptions,
   DeleteOptions,
@@ -90,26 +90,26 @@ export type {
   RangeOptions,
   UpdateOptions,
   WatchOptions,
-} from './keys/options.js';
-export type { TransactionKeys } from './keys/transaction-keys.js';
-export type { Condition, KeyConditions, Operation, Operator, TxnPlan, TxnResult } from './keys/txn.js';
-export type { Lease } from './lease/lease.js';
-export { leaseTime } from './lease/lease-time.js';
-export type { LeaseOptions } from './lease/leases.js';
-export { Renewals, type Renewed } from './lease/renewals.js';
-export { CALL_TIMEOUT_MS } from './limits.js';
-export type { Namespace } from './namespace.js';
-export { type ErrorReason, reasonOf } from './reasons.js';
-export type { Barrier } from './recipes/barrier.js';
-export type { Election, Leader, Leadership } from './recipes/election.js';
-export { type GrpcModule, registerGrpcResolver } from './recipes/grpc-resolver.js';
-export type { Lock, LockOptions, ReadWriteLock, Semaphore } from './recipes/locks.js';
-export type { Queue } from './recipes/queue.js';
-export type { RegisterOptions, Registration, RegistrationEvents } from './recipes/registration.js';
-export type { Instance, ServiceRegistry } from './recipes/services.js';
-export type { HoldOptions } from './recipes/tenure.js';
-export type { Draft } from './rpc/draft.js';
-export type { MessageStream } from './rpc/message-stream.js';
+} from './keys/options.ts';
+export type { TransactionKeys } from './keys/transaction-keys.ts';
+export type { Condition, KeyConditions, Operation, Operator, TxnPlan, TxnResult } from './keys/txn.ts';
+export type { Lease } from './lease/lease.ts';
+export { leaseTime } from './lease/lease-time.ts';
+export type { LeaseOptions } from './lease/leases.ts';
+export { Renewals, type Renewed } from './lease/renewals.ts';
+export { CALL_TIMEOUT_MS } from './limits.ts';
+export type { Namespace } from './namespace.ts';
+export { type ErrorReason, reasonOf } from './reasons.ts';
+export type { Barrier } from './recipes/barrier.ts';
+export type { Election, Leader, Leadership } from './recipes/election.ts';
+export { type GrpcModule, registerGrpcResolver } from './recipes/grpc-resolver.ts';
+export type { Lock, LockOptions, ReadWriteLock, Semaphore } from './recipes/locks.ts';
+export type { Queue } from './recipes/queue.ts';
+export type { RegisterOptions, Registration, RegistrationEvents } from './recipes/registration.ts';
+export type { Instance, ServiceRegistry } from './recipes/services.ts';
+export type { HoldOptions } from './recipes/tenure.ts';
+export type { Draft } from './rpc/draft.ts';
+export type { MessageStream } from './rpc/message-stream.ts';
 export {
   AUTH_METHODS,
   CLUSTER_METHODS,
@@ -124,10 +124,10 @@ export {
   type Method,
   SNAPSHOT,
   WATCH,
-} from './rpc/methods.js';
-export { Rpcs, type Service } from './rpc/rpc.js';
-export type { Follow, FollowEvents } from './watch/follow.js';
-export { type HistoryChange, type Position, probeOf, SeenHistory } from './watch/seen-history.js';
-export type { Difference, Step } from './watch/steps.js';
-export type { Change, DeleteChange, PutChange, Revision, Watch } from './watch/watch.js';
-export { needsLogin, type Watcher, WatchHub, type WatchSink } from './watch/watch-hub.js';
+} from './rpc/methods.ts';
+export { Rpcs, type Service } from './rpc/rpc.ts';
+export type { Follow, FollowEvents } from './watch/follow.ts';
+export { type HistoryChange, type Position, probeOf, SeenHistory } from './watch/seen-history.ts';
+export type { Difference, Step } from './watch/steps.ts';
+export type { Change, DeleteChange, PutChange, Revision, Watch } from './watch/watch.ts';
+export { needsLogin, type Watcher, WatchHub, type WatchSink } from './watch/watch-hub.ts';

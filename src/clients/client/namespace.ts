@@ -1,17 +1,17 @@
 /** Keys, transactions, leases and recipes below one prefix. */
-import { EXPIRES, OptionRules } from './checks/options.js';
-import { COUNT, checkValue, LEASE, rule, SECONDS } from './checks/values.js';
-import { CALL_OPTIONS, CALL_RULES, type CallOptions } from './engine/call-options.js';
-import { type CodecLike, codecOf, text } from './keys/codec.js';
-import type { ClientContext } from './keys/context.js';
-import type { Key } from './keys/key.js';
-import { Keyspace } from './keys/keyspace.js';
-import { type LeaseLike, leaseId, TXN_OPTIONS } from './keys/options.js';
-import { checkPlan, checkWithin, type Operation, type TxnPlan, type TxnResult, txn } from './keys/txn.js';
-import type { Lease } from './lease/lease.js';
-import type { LeaseOptions } from './lease/leases.js';
-import { Barrier } from './recipes/barrier.js';
-import { Election } from './recipes/election.js';
+import { EXPIRES, OptionRules } from './checks/options.ts';
+import { COUNT, checkValue, LEASE, rule, SECONDS } from './checks/values.ts';
+import { CALL_OPTIONS, CALL_RULES, type CallOptions } from './engine/call-options.ts';
+import { type CodecLike, codecOf, text } from './keys/codec.ts';
+import type { ClientContext } from './keys/context.ts';
+import type { Key } from './keys/key.ts';
+import { Keyspace } from './keys/keyspace.ts';
+import { type LeaseLike, leaseId, TXN_OPTIONS } from './keys/options.ts';
+import { checkPlan, checkWithin, type Operation, type TxnPlan, type TxnResult, txn } from './keys/txn.ts';
+import type { Lease } from './lease/lease.ts';
+import type { LeaseOptions } from './lease/leases.ts';
+import { Barrier } from './recipes/barrier.ts';
+import { Election } from './recipes/election.ts';
 import {
   type Lock,
   type LockOptions,
@@ -19,9 +19,9 @@ import {
   ReadWriteLock,
   Semaphore,
   takeLock,
-} from './recipes/locks.js';
-import { Queue } from './recipes/queue.js';
-import { ServiceRegistry } from './recipes/services.js';
+} from './recipes/locks.ts';
+import { Queue } from './recipes/queue.ts';
+import { ServiceRegistry } from './recipes/services.ts';
 
 const LEASE_OPTIONS = new OptionRules({ ...CALL_RULES, ttl: SECONDS }, EXPIRES, ['id']);
 const NO_OPTIONS = new OptionRules({}, EXPIRES, ['prefix']);

@@ -2,8 +2,8 @@
  * Maps etcd's error texts to stable identifiers. Clients of etcd must distinguish errors by their text, and this client
  * does so only here.
  */
-import { Status } from '../../base/stdx/index.js';
-import { Reason } from '../../rpc/wire/index.js';
+import { Status } from '../../base/stdx/index.ts';
+import { Reason } from '../../rpc/wire/index.ts';
 
 /** Texts of etcd that Quoin has no use for. */
 const FURTHER_TEXTS = {

@@ -1,5 +1,5 @@
 /** Options of single calls, and where their defaults come from. */
-import type { CallContext } from './rpc/calls.js';
+import type { CallContext } from './rpc/calls.ts';
 
 /** gRPC's call options. Only `deadline` has an effect. */
 export interface CallOptions {

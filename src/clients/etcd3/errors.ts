@@ -1,7 +1,7 @@
 /** Errors by class, so that callers can distinguish them. */
 
-import { Status } from '../../base/stdx/index.js';
-import { hasReason, EtcdError as RequestError } from '../client/index.js';
+import { Status } from '../../base/stdx/index.ts';
+import { hasReason, EtcdError as RequestError } from '../client/index.ts';
 
 /** Marks errors after which a retry may succeed. */
 export const RecoverableError: unique symbol = Symbol('RecoverableError');

@@ -6,17 +6,17 @@
  * software transactions. `rpc` and `messages` offer the raw RPCs and their types. Start with the class below, and then
  * read `namespace.ts`, which has the operations on keys.
  */
-import { type ClientPorts, Engine, Renewals, WatchHub } from '../client/index.js';
-import { KeyPrefix } from './key-prefix.js';
-import { Namespace } from './namespace.js';
-import { type Etcd3Options, engineOptionsOf } from './options.js';
-import { AuthClient } from './rpc/auth-client.js';
-import { ClusterClient } from './rpc/cluster-client.js';
-import { Connections, type ICallable } from './rpc/connections.js';
-import { KVClient } from './rpc/kv-client.js';
-import { LeaseClient } from './rpc/lease-client.js';
-import { MaintenanceClient } from './rpc/maintenance-client.js';
-import { Role, User } from './users.js';
+import { type ClientPorts, Engine, Renewals, WatchHub } from '../client/index.ts';
+import { KeyPrefix } from './key-prefix.ts';
+import { Namespace } from './namespace.ts';
+import { type Etcd3Options, engineOptionsOf } from './options.ts';
+import { AuthClient } from './rpc/auth-client.ts';
+import { ClusterClient } from './rpc/cluster-client.ts';
+import { Connections, type ICallable } from './rpc/connections.ts';
+import { KVClient } from './rpc/kv-client.ts';
+import { LeaseClient } from './rpc/lease-client.ts';
+import { MaintenanceClient } from './rpc/maintenance-client.ts';
+import { Role, User } from './users.ts';
 
 const LIMIT_NAMES = { call: 'the deadline', client: 'the default deadline', offline: 'dialTimeout' };
 

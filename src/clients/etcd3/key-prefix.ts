@@ -1,5 +1,5 @@
 /** The prefix of a namespace, put before the keys of requests and taken off those of responses. */
-import { endOfPrefix, ZERO_KEY } from './range.js';
+import { endOfPrefix, ZERO_KEY } from './range.ts';
 
 export interface KeySelection {
   key?: Buffer;

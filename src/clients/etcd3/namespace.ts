@@ -1,19 +1,19 @@
 /** Everything one can do with the keys that begin with a prefix. */
-import { ComparatorBuilder, type comparator, type compareTarget } from './builders/comparator-builder.js';
-import { DeleteBuilder } from './builders/delete-builder.js';
-import { MultiRangeBuilder } from './builders/multi-range-builder.js';
-import { PutBuilder } from './builders/put-builder.js';
-import { SingleRangeBuilder } from './builders/single-range-builder.js';
-import { WatchBuilder } from './builders/watch-builder.js';
-import { Election } from './coordination/election.js';
-import { type ILeaseOptions, Lease } from './coordination/lease.js';
-import { Lock } from './coordination/lock.js';
-import { type Rangable, Range, toBuffer } from './range.js';
-import type { KVClient } from './rpc/kv-client.js';
-import type { LeaseClient } from './rpc/lease-client.js';
-import { WatchClient } from './rpc/watch-client.js';
-import { inside, type Scope } from './scope.js';
-import { type ISTMOptions, SoftwareTransaction } from './stm/software-transaction.js';
+import { ComparatorBuilder, type comparator, type compareTarget } from './builders/comparator-builder.ts';
+import { DeleteBuilder } from './builders/delete-builder.ts';
+import { MultiRangeBuilder } from './builders/multi-range-builder.ts';
+import { PutBuilder } from './builders/put-builder.ts';
+import { SingleRangeBuilder } from './builders/single-range-builder.ts';
+import { WatchBuilder } from './builders/watch-builder.ts';
+import { Election } from './coordination/election.ts';
+import { type ILeaseOptions, Lease } from './coordination/lease.ts';
+import { Lock } from './coordination/lock.ts';
+import { type Rangable, Range, toBuffer } from './range.ts';
+import type { KVClient } from './rpc/kv-client.ts';
+import type { LeaseClient } from './rpc/lease-client.ts';
+import { WatchClient } from './rpc/watch-client.ts';
+import { inside, type Scope } from './scope.ts';
+import { type ISTMOptions, SoftwareTransaction } from './stm/software-transaction.ts';
 
 export class Namespace {
   readonly prefix: Buffer;

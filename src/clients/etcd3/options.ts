@@ -1,6 +1,6 @@
 /** Options of a client. */
-import { ANYTHING, type EngineOptions, NAMES_CLUSTER, OptionRules } from '../client/index.js';
-import type { CallOptionsFactory } from './call-options.js';
+import { ANYTHING, type EngineOptions, NAMES_CLUSTER, OptionRules } from '../client/index.ts';
+import type { CallOptionsFactory } from './call-options.ts';
 
 export interface IOptions {
   /** Certificates in PEM format, for servers that use TLS. */

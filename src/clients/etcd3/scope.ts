@@ -1,9 +1,9 @@
 /** The parts that everything in a namespace works with. */
-import type { Renewals, WatchHub } from '../client/index.js';
-import { KeyPrefix } from './key-prefix.js';
-import type { Connections } from './rpc/connections.js';
-import type { KVClient } from './rpc/kv-client.js';
-import type { LeaseClient } from './rpc/lease-client.js';
+import type { Renewals, WatchHub } from '../client/index.ts';
+import { KeyPrefix } from './key-prefix.ts';
+import type { Connections } from './rpc/connections.ts';
+import type { KVClient } from './rpc/kv-client.ts';
+import type { LeaseClient } from './rpc/lease-client.ts';
 
 export interface Scope {
   readonly connections: Connections;

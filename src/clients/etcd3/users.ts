@@ -1,8 +1,8 @@
 /** Users, roles, and what roles may do. */
-import type { CallOptions } from './call-options.js';
-import type { Permission } from './messages/enums.js';
-import { Range, toBuffer } from './range.js';
-import type { AuthClient } from './rpc/auth-client.js';
+import type { CallOptions } from './call-options.ts';
+import type { Permission } from './messages/enums.ts';
+import { Range, toBuffer } from './range.ts';
+import type { AuthClient } from './rpc/auth-client.ts';
 
 export type IPermissionRequest =
   | { permission: keyof typeof Permission; range: Range }

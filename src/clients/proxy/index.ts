@@ -5,11 +5,11 @@
  * understands the API. It lets clients share watches and lease renewals, and can confine them to a key prefix: start
  * with `grpc/grpc-proxy.ts`.
  */
-export { addressOf, Gateway, type GatewayOptions, type GatewayPorts } from './gateway/gateway.js';
-export type { Target } from './gateway/targets.js';
-export { GrpcProxy, type GrpcProxyOptions } from './grpc/grpc-proxy.js';
-export { STALL_MS } from './grpc/limits.js';
-export { ProxyCounters } from './grpc/proxy-counters.js';
-export { ListedProxies, type ListedProxiesOptions } from './grpc/registry/listed-proxies.js';
-export { Registration, type RegistrationOptions } from './grpc/registry/registration.js';
-export { Upstream } from './grpc/upstream.js';
+export { addressOf, Gateway, type GatewayOptions, type GatewayPorts } from './gateway/gateway.ts';
+export type { Target } from './gateway/targets.ts';
+export { GrpcProxy, type GrpcProxyOptions } from './grpc/grpc-proxy.ts';
+export { STALL_MS } from './grpc/limits.ts';
+export { ProxyCounters } from './grpc/proxy-counters.ts';
+export { ListedProxies, type ListedProxiesOptions } from './grpc/registry/listed-proxies.ts';
+export { Registration, type RegistrationOptions } from './grpc/registry/registration.ts';
+export { Upstream } from './grpc/upstream.ts';

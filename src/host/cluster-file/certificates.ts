@@ -5,10 +5,10 @@
 import { createPublicKey, KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
-import { canonicalAddress } from '../../base/stdx/index.js';
-import type { IssuedTls } from '../node/tls/settings.js';
-import { loadX509Library } from '../node/tls/x509-library.js';
-import { type Authority, authorityKeyOf, type Secret } from './derived.js';
+import { canonicalAddress } from '../../base/stdx/index.ts';
+import type { IssuedTls } from '../node/tls/settings.ts';
+import { loadX509Library } from '../node/tls/x509-library.ts';
+import { type Authority, authorityKeyOf, type Secret } from './derived.ts';
 
 export type { IssuedTls };
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
-import { authorityKeyOf } from './derived.js';
+import { authorityKeyOf } from './derived.ts';
 import {
   authorityPem,
   backupKeysOf,
@@ -12,7 +12,7 @@ import {
   parseClusterFile,
   readClusterFile,
   rootPasswordOf,
-} from './index.js';
+} from './index.ts';
 
 // The recorded values were computed from the reference page, with Python and OpenSSL. They must never change.
 const SECRET = '000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f630dcd29';

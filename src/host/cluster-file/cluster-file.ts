@@ -2,7 +2,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { getSystemErrorMap } from 'node:util';
-import { fileText, NOT_TEXT } from '../../base/stdx/index.js';
+import { fileText, NOT_TEXT } from '../../base/stdx/index.ts';
 
 export interface ClusterFile {
   readonly secret: Buffer;

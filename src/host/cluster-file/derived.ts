@@ -1,6 +1,6 @@
 /** The keys that follow from a cluster's secret. Changing a label or a length would lock every cluster out. */
 import { createECDH, hkdfSync, type webcrypto } from 'node:crypto';
-import type { ClusterFile } from './cluster-file.js';
+import type { ClusterFile } from './cluster-file.ts';
 
 /** The CA of the client port's certificates, or that of the peer port's. */
 export type Authority = 'server' | 'peer';

@@ -5,7 +5,7 @@
  * Start with `cluster-file.ts`. `derived.ts` turns the secret into keys, and `certificates.ts` issues certificates
  * with them.
  */
-export { authorityPem, type IssuedTls, isAuthorityOf, issueTls } from './certificates.js';
+export { authorityPem, type IssuedTls, isAuthorityOf, issueTls } from './certificates.ts';
 export {
   type ClusterFile,
   ClusterFileError,
@@ -14,5 +14,5 @@ export {
   newToken,
   parseClusterFile,
   readClusterFile,
-} from './cluster-file.js';
-export { type Authority, backupKeysOf, rootPasswordOf } from './derived.js';
+} from './cluster-file.ts';
+export { type Authority, backupKeysOf, rootPasswordOf } from './derived.ts';

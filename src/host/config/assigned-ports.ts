@@ -1,5 +1,5 @@
-import type { ServerConfig } from './server-config.js';
-import { parseMemberUrl } from './urls.js';
+import type { ServerConfig } from './server-config.ts';
+import { parseMemberUrl } from './urls.ts';
 
 /** Replaces port 0 in the client URLs. `boundUrls` are the listening URLs in their order, with the assigned ports. */
 export function withAssignedPorts(config: ServerConfig, boundUrls: readonly string[]): ServerConfig {

@@ -1,7 +1,7 @@
 /** The flags of the audit log. */
-import { encodeUtf8 } from '../../base/stdx/index.js';
-import { ConfigError } from './config-error.js';
-import type { ResolvedFlags } from './resolved-flags.js';
+import { encodeUtf8 } from '../../base/stdx/index.ts';
+import { ConfigError } from './config-error.ts';
+import type { ResolvedFlags } from './resolved-flags.ts';
 
 export interface AuditConfig {
   /** A path, or `stdout`. */

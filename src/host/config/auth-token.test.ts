@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAuthToken } from './auth-token.js';
+import { parseAuthToken } from './auth-token.ts';
 
 test('simple tokens are the default', () => {
   assert.equal(parseAuthToken('simple'), undefined);

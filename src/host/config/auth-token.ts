@@ -1,7 +1,7 @@
 /** `--auth-token`: `simple`, or `jwt` with its keys, as etcd writes it. */
 
-import { parseDuration } from '../../base/flags/go-flags.js';
-import { JWT_METHODS, type JwtMethod, type JwtOptions } from '../node/jwt.js';
+import { parseDuration } from '../../base/flags/go-flags.ts';
+import { JWT_METHODS, type JwtMethod, type JwtOptions } from '../node/jwt.ts';
 
 export class AuthTokenError extends Error {
   override readonly name = 'AuthTokenError';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAutoCompaction } from './auto-compaction.js';
+import { parseAutoCompaction } from './auto-compaction.ts';
 
 test('a number is hours or revisions, anything else a duration, 0 is off', () => {
   assert.deepEqual(parseAutoCompaction('periodic', '2'), { mode: 'periodic', periodMs: 7_200_000 });

@@ -1,10 +1,10 @@
 /** `--auto-compaction-mode` and `--auto-compaction-retention`, with etcd's reading of the retention. */
 
-import { parseDuration, parseInteger } from '../../base/flags/go-flags.js';
-import type { AutoCompaction } from '../../member/server/index.js';
-import { SettingError } from './config-error.js';
-import { SERVER_FLAGS } from './flags/server-flags.js';
-import { NANOSECONDS_PER_MS, wantedForm } from './wanted-form.js';
+import { parseDuration, parseInteger } from '../../base/flags/go-flags.ts';
+import type { AutoCompaction } from '../../member/server/index.ts';
+import { SettingError } from './config-error.ts';
+import { SERVER_FLAGS } from './flags/server-flags.ts';
+import { NANOSECONDS_PER_MS, wantedForm } from './wanted-form.ts';
 
 const HOUR_MS = 60 * 60 * 1000;
 const RETENTION = 'auto-compaction-retention';

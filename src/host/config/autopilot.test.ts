@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { AutopilotConfig } from './autopilot.js';
-import { readServerConfig } from './server-config.js';
+import type { AutopilotConfig } from './autopilot.ts';
+import { readServerConfig } from './server-config.ts';
 
 function read(line: string): AutopilotConfig | undefined {
   const command = readServerConfig(line.split(' '), {});

@@ -1,11 +1,11 @@
 /** The flags of the autopilot: which members the cluster should have. */
 import { readFileSync } from 'node:fs';
-import { areSameUrls, canonicalUrl, fileText, NOT_TEXT } from '../../base/stdx/index.js';
-import { ConfigError } from './config-error.js';
-import type { ConfigFile } from './config-file.js';
-import { type Endpoints, parseInitialCluster } from './endpoints.js';
-import type { ResolvedFlags } from './resolved-flags.js';
-import { parseMemberUrl } from './urls.js';
+import { areSameUrls, canonicalUrl, fileText, NOT_TEXT } from '../../base/stdx/index.ts';
+import { ConfigError } from './config-error.ts';
+import type { ConfigFile } from './config-file.ts';
+import { type Endpoints, parseInitialCluster } from './endpoints.ts';
+import type { ResolvedFlags } from './resolved-flags.ts';
+import { parseMemberUrl } from './urls.ts';
 
 export interface AutopilotConfig {
   /** The possible members in order, with their sorted peer URLs. */

@@ -1,15 +1,15 @@
 /** The settings of `backup-flags.ts`. */
 
-import { similarNames } from '../../base/flags/suggestions.js';
-import { parseTime, TimeTextError } from '../../base/platform/index.js';
-import type { BackupSettings, Target } from '../../member/backup/index.js';
-import type { ClusterFile } from '../cluster-file/index.js';
-import { CredentialsError, useBackupCredentials } from '../node/backup/credentials-file.js';
-import { type Location, LocationError, parseLocation } from '../node/backup/location.js';
-import { ConfigError, SettingError } from './config-error.js';
-import { SERVER_FLAGS } from './flags/server-flags.js';
-import { type Environment, emptyVariable, type ResolvedFlags } from './resolved-flags.js';
-import { NANOSECONDS_PER_MS, wantedForm } from './wanted-form.js';
+import { similarNames } from '../../base/flags/suggestions.ts';
+import { parseTime, TimeTextError } from '../../base/platform/index.ts';
+import type { BackupSettings, Target } from '../../member/backup/index.ts';
+import type { ClusterFile } from '../cluster-file/index.ts';
+import { CredentialsError, useBackupCredentials } from '../node/backup/credentials-file.ts';
+import { type Location, LocationError, parseLocation } from '../node/backup/location.ts';
+import { ConfigError, SettingError } from './config-error.ts';
+import { SERVER_FLAGS } from './flags/server-flags.ts';
+import { type Environment, emptyVariable, type ResolvedFlags } from './resolved-flags.ts';
+import { NANOSECONDS_PER_MS, wantedForm } from './wanted-form.ts';
 
 export interface ArchiveConfig {
   readonly url: string;

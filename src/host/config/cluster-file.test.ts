@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../tests/support/harness/temp-dir.js';
-import { clusterFileText, newClusterFile, rootPasswordOf } from '../cluster-file/index.js';
-import { parseConfigFile } from './config-file.js';
-import { readServerConfig } from './server-config.js';
+import { tempDir } from '../../../tests/support/harness/temp-dir.ts';
+import { clusterFileText, newClusterFile, rootPasswordOf } from '../cluster-file/index.ts';
+import { parseConfigFile } from './config-file.ts';
+import { readServerConfig } from './server-config.ts';
 
 const PEER = 'https://127.0.0.1:2380';
 const FILE = newClusterFile({ endpoints: ['https://a:2379'], peerUrls: [PEER], backupUrl: '/archive' });

@@ -1,11 +1,11 @@
 /** The setting `cluster-file`, and the settings that cannot be combined with it. */
-import { type ClusterFile, ClusterFileError, readClusterFile } from '../cluster-file/index.js';
-import { asksForCertificate, type TlsSettings } from '../node/tls/settings.js';
-import { ConfigError } from './config-error.js';
-import type { Endpoints } from './endpoints.js';
-import { type Environment, emptyVariable, type ResolvedFlags } from './resolved-flags.js';
-import type { TlsConfig } from './tls.js';
-import { isSecure, parseMemberUrl } from './urls.js';
+import { type ClusterFile, ClusterFileError, readClusterFile } from '../cluster-file/index.ts';
+import { asksForCertificate, type TlsSettings } from '../node/tls/settings.ts';
+import { ConfigError } from './config-error.ts';
+import type { Endpoints } from './endpoints.ts';
+import { type Environment, emptyVariable, type ResolvedFlags } from './resolved-flags.ts';
+import type { TlsConfig } from './tls.ts';
+import { isSecure, parseMemberUrl } from './urls.ts';
 
 const FLAG = 'cluster-file';
 

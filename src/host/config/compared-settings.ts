@@ -1,5 +1,5 @@
 /** The settings that members should share, in the form of their flags. Members publish them, so none may be a secret. */
-import type { ResolvedFlags } from './resolved-flags.js';
+import type { ResolvedFlags } from './resolved-flags.ts';
 
 const NAMES = [
   'heartbeat-interval',

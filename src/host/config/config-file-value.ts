@@ -10,9 +10,9 @@ import {
   type FlagValue,
   INTEGER_MAX,
   parseDuration,
-} from '../../base/flags/go-flags.js';
-import { NANOSECONDS_PER_MS, takesUnitInFile } from './wanted-form.js';
-import { plainScalar } from './yaml-scalar.js';
+} from '../../base/flags/go-flags.ts';
+import { NANOSECONDS_PER_MS, takesUnitInFile } from './wanted-form.ts';
+import { plainScalar } from './yaml-scalar.ts';
 
 const GO_TYPES: Readonly<Record<FlagKind, string>> = {
   string: 'string',

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
-import { ConfigError } from './config-error.js';
-import { parseConfigFile } from './config-file.js';
-import { SERVER_FLAGS } from './flags/server-flags.js';
-import { readServerConfig, type ServerConfig } from './server-config.js';
+import { ConfigError } from './config-error.ts';
+import { parseConfigFile } from './config-file.ts';
+import { SERVER_FLAGS } from './flags/server-flags.ts';
+import { readServerConfig, type ServerConfig } from './server-config.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quoin-config-'));
 after(() => rmSync(folder, { recursive: true }));

@@ -19,12 +19,12 @@ import {
   visit,
   type YAMLMap,
 } from 'yaml';
-import type { FlagValue } from '../../base/flags/go-flags.js';
-import { ConfigError } from './config-error.js';
-import { type FileSection, SECTIONS } from './config-file-sections.js';
-import { fileValue, jsonOf } from './config-file-value.js';
-import { KNOWN_FLAGS } from './flags/flag-aliases.js';
-import { AS_KEY, wantedForm } from './wanted-form.js';
+import type { FlagValue } from '../../base/flags/go-flags.ts';
+import { ConfigError } from './config-error.ts';
+import { type FileSection, SECTIONS } from './config-file-sections.ts';
+import { fileValue, jsonOf } from './config-file-value.ts';
+import { KNOWN_FLAGS } from './flags/flag-aliases.ts';
+import { AS_KEY, wantedForm } from './wanted-form.ts';
 
 export interface PlacedKey {
   readonly key: string;

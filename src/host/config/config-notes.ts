@@ -1,7 +1,7 @@
 /** Notes on the configuration at start: flags without effect, and settings that are allowed but not wise. */
-import type { Endpoints } from './endpoints.js';
-import { SERVER_FLAGS } from './flags/server-flags.js';
-import type { ConfigNote, ResolvedFlags } from './resolved-flags.js';
+import type { Endpoints } from './endpoints.ts';
+import { SERVER_FLAGS } from './flags/server-flags.ts';
+import type { ConfigNote, ResolvedFlags } from './resolved-flags.ts';
 
 /** etcd's advice: requests are whole in memory, on every member. */
 const REQUEST_BYTES_RECOMMENDED = 10 * 1024 * 1024;

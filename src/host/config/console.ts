@@ -1,8 +1,8 @@
 /** The console's flags. */
-import { hasCertificate, type TlsSettings } from '../node/tls/settings.js';
-import { ConfigError } from './config-error.js';
-import type { ResolvedFlags } from './resolved-flags.js';
-import { checkBindable, isSecure, type MemberUrl, parseMemberUrls } from './urls.js';
+import { hasCertificate, type TlsSettings } from '../node/tls/settings.ts';
+import { ConfigError } from './config-error.ts';
+import type { ResolvedFlags } from './resolved-flags.ts';
+import { checkBindable, isSecure, type MemberUrl, parseMemberUrls } from './urls.ts';
 
 export interface ConsoleConfig {
   /** Empty if the console is off. */

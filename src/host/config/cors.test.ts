@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { allowedOrigins, corsNotes } from './cors.js';
+import { allowedOrigins, corsNotes } from './cors.ts';
 
 test('an http or https entry also matches in the form that browsers send', () => {
   for (const [entry, origin] of [

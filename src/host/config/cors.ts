@@ -1,5 +1,5 @@
 /** The flag `--cors`. The client port compares an `Origin` header with the entries as text, so they are put into a browser's form here. */
-import type { ConfigNote } from './resolved-flags.js';
+import type { ConfigNote } from './resolved-flags.ts';
 
 /** A scheme and a host. Extensions and apps have origins such as `chrome-extension://ID`, and some browsers send `file://`. */
 const ORIGIN = /^[a-z][a-z0-9+.-]*:\/\/[^/?#@\s]*$/i;

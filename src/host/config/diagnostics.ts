@@ -1,9 +1,9 @@
 /** The flags for metrics, traces, profiles and the audit log. */
-import type { TracingOptions } from '../tracing/index.js';
-import { type AuditConfig, readAudit } from './audit.js';
-import { comparedSettings } from './compared-settings.js';
-import { ConfigError } from './config-error.js';
-import type { ResolvedFlags } from './resolved-flags.js';
+import type { TracingOptions } from '../tracing/index.ts';
+import { type AuditConfig, readAudit } from './audit.ts';
+import { comparedSettings } from './compared-settings.ts';
+import { ConfigError } from './config-error.ts';
+import type { ResolvedFlags } from './resolved-flags.ts';
 
 export interface DiagnosticsConfig {
   /** Times calls, too. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ConfigError } from './config-error.js';
-import type { RegistryDiscovery } from './discovery.js';
-import { readServerConfig } from './server-config.js';
+import { ConfigError } from './config-error.ts';
+import type { RegistryDiscovery } from './discovery.ts';
+import { readServerConfig } from './server-config.ts';
 
 function discoveryOf(...argv: string[]): unknown {
   try {

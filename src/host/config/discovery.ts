@@ -1,7 +1,7 @@
 /** How a new cluster's members find one another: the flag `--initial-cluster`, DNS, or keys in another etcd. */
-import { ConfigError } from './config-error.js';
-import type { ResolvedFlags } from './resolved-flags.js';
-import { parseMemberUrl } from './urls.js';
+import { ConfigError } from './config-error.ts';
+import type { ResolvedFlags } from './resolved-flags.ts';
+import { parseMemberUrl } from './urls.ts';
 
 export interface DnsDiscovery {
   readonly kind: 'dns';

@@ -2,7 +2,7 @@
  * Templates leave a setting empty, or 0, if they were given no value. Where etcd then takes the default, Quoin does too. An
  * empty key or password is never dropped here, because its default would leave the data unprotected.
  */
-import type { FlagValue } from '../../base/flags/go-flags.js';
+import type { FlagValue } from '../../base/flags/go-flags.ts';
 
 const EVERYWHERE: ReadonlySet<string> = new Set([
   'auth-token-ttl',

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseFlags } from '../../base/flags/go-flags.js';
-import { readEndpoints } from './endpoints.js';
-import { KNOWN_FLAGS } from './flags/flag-aliases.js';
-import { resolveFlags } from './resolved-flags.js';
+import { parseFlags } from '../../base/flags/go-flags.ts';
+import { readEndpoints } from './endpoints.ts';
+import { KNOWN_FLAGS } from './flags/flag-aliases.ts';
+import { resolveFlags } from './resolved-flags.ts';
 
 const endpointsOf = (argv: readonly string[], host: string | undefined) =>
   readEndpoints(resolveFlags(parseFlags(KNOWN_FLAGS, argv), {}), () => host);

@@ -1,7 +1,7 @@
 /** The addresses at which a member listens, those that it announces, and the members with which its cluster begins. */
-import { defaultHost } from '../node/net/default-host.js';
-import { ConfigError, SettingError } from './config-error.js';
-import type { ResolvedFlags } from './resolved-flags.js';
+import { defaultHost } from '../node/net/default-host.ts';
+import { ConfigError, SettingError } from './config-error.ts';
+import type { ResolvedFlags } from './resolved-flags.ts';
 import {
   addressOf,
   checkAdvertised,
@@ -9,7 +9,7 @@ import {
   type MemberUrl,
   parseMemberUrls,
   UrlError,
-} from './urls.js';
+} from './urls.ts';
 
 export interface Endpoints {
   readonly listenPeerUrls: readonly MemberUrl[];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ConfigError } from './config-error.js';
-import { readServerConfig, type ServerConfig } from './server-config.js';
+import { ConfigError } from './config-error.ts';
+import { readServerConfig, type ServerConfig } from './server-config.ts';
 
 function configOf(...argv: string[]): ServerConfig {
   const command = readServerConfig(argv, {});

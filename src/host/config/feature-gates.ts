@@ -2,8 +2,8 @@
  * `--feature-gates`: etcd's switches for features that are not settled yet. Only InitialCorruptCheck and SetMemberLocalAddr have
  * an effect here. The values of the others are compared with what Quoin does, and a difference is logged at start.
  */
-import { ConfigError, SettingError } from './config-error.js';
-import type { ConfigNote, ResolvedFlags } from './resolved-flags.js';
+import { ConfigError, SettingError } from './config-error.ts';
+import type { ConfigNote, ResolvedFlags } from './resolved-flags.ts';
 
 interface Gate {
   readonly stage: 'ALPHA' | 'BETA';

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { parseConfigFile } from './config-file.js';
-import type { Environment } from './resolved-flags.js';
-import { readServerConfig } from './server-config.js';
+import { parseConfigFile } from './config-file.ts';
+import type { Environment } from './resolved-flags.ts';
+import { readServerConfig } from './server-config.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quoin-settings-'));
 after(() => rmSync(folder, { recursive: true }));

@@ -1,23 +1,23 @@
 /** Warnings for settings that were given but have no effect, above all those that ask for a protection. */
 
-import type { JwtOptions } from '../node/jwt.js';
-import { asksForCertificate, type TlsSettings } from '../node/tls/settings.js';
-import { unusedTokenOptions } from './auth-token.js';
-import type { BackupConfig } from './backup.js';
-import type { ConsoleConfig } from './console.js';
-import { corsNotes } from './cors.js';
-import type { Discovery } from './discovery.js';
-import type { Endpoints } from './endpoints.js';
-import { SERVER_FLAGS } from './flags/server-flags.js';
+import type { JwtOptions } from '../node/jwt.ts';
+import { asksForCertificate, type TlsSettings } from '../node/tls/settings.ts';
+import { unusedTokenOptions } from './auth-token.ts';
+import type { BackupConfig } from './backup.ts';
+import type { ConsoleConfig } from './console.ts';
+import { corsNotes } from './cors.ts';
+import type { Discovery } from './discovery.ts';
+import type { Endpoints } from './endpoints.ts';
+import { SERVER_FLAGS } from './flags/server-flags.ts';
 import {
   type ConfigNote,
   type Environment,
   emptyVariable,
   ignoredNote,
   type ResolvedFlags,
-} from './resolved-flags.js';
-import type { TlsConfig } from './tls.js';
-import { isSecure, type MemberUrl, parseMemberUrl } from './urls.js';
+} from './resolved-flags.ts';
+import type { TlsConfig } from './tls.ts';
+import { isSecure, type MemberUrl, parseMemberUrl } from './urls.ts';
 
 interface Config extends BackupConfig, Endpoints, TlsConfig {
   readonly console: ConsoleConfig;

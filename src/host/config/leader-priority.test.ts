@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseConfigFile } from './config-file.js';
-import { readServerConfig } from './server-config.js';
+import { parseConfigFile } from './config-file.ts';
+import { readServerConfig } from './server-config.ts';
 
 function priorityOf(argv: string[], environment: Record<string, string> = {}): number {
   const command = readServerConfig(['--name=b', ...argv], environment);

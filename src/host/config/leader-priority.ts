@@ -1,6 +1,6 @@
 /** `--leader-priority` is a number, or a list by name so that all members can share one configuration. */
-import { DEFAULT_LEADER_PRIORITY, LEADER_PRIORITY_MAX } from '../../member/server/index.js';
-import { ConfigError } from './config-error.js';
+import { DEFAULT_LEADER_PRIORITY, LEADER_PRIORITY_MAX } from '../../member/server/index.ts';
+import { ConfigError } from './config-error.ts';
 
 /** Returns the priority of the member called `name`. Throws {@link ConfigError}. */
 export function parseLeaderPriority(text: string, name: string): number {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { localAddressOf } from './local-address.js';
+import { localAddressOf } from './local-address.ts';
 
 function addressOf(isOn: boolean, ...hosts: string[]): string | undefined {
   const featureGates = new Map([['SetMemberLocalAddr', { stage: 'ALPHA' as const, isOn }]]);

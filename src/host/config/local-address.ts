@@ -1,7 +1,7 @@
 import { BlockList, isIP } from 'node:net';
-import type { LogSink } from '../../base/platform/index.js';
-import type { ServerConfig } from './server-config.js';
-import { parseMemberUrl } from './urls.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import type { ServerConfig } from './server-config.ts';
+import { parseMemberUrl } from './urls.ts';
 
 /**
  * With the feature gate SetMemberLocalAddr, a member connects from its first advertised peer address that is neither

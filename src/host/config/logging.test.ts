@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { ConfigError } from './config-error.js';
-import { readRotation } from './logging.js';
-import { readServerConfig, type ServerConfig } from './server-config.js';
+import { ConfigError } from './config-error.ts';
+import { readRotation } from './logging.ts';
+import { readServerConfig, type ServerConfig } from './server-config.ts';
 
 function configOf(...argv: string[]): ServerConfig {
   const command = readServerConfig(argv, {});

@@ -1,10 +1,10 @@
 /** `--logger`, `--log-...` and `--enable-log-rotation`. */
 
 import { fileURLToPath } from 'node:url';
-import type { LogLevel } from '../../base/platform/index.js';
-import type { LogRotation } from '../node/fs/rotating-file.js';
-import { ConfigError, SettingError } from './config-error.js';
-import type { ResolvedFlags } from './resolved-flags.js';
+import type { LogLevel } from '../../base/platform/index.ts';
+import type { LogRotation } from '../node/fs/rotating-file.ts';
+import { ConfigError, SettingError } from './config-error.ts';
+import type { ResolvedFlags } from './resolved-flags.ts';
 
 export interface Logging {
   readonly logLevel: LogLevel;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseMemoryLimit } from './memory-limit.js';
+import { parseMemoryLimit } from './memory-limit.ts';
 
 test('a memory limit is in bytes, or has a decimal or a binary unit', () => {
   const texts = ['', '0', '268435456', '512MiB', '512Mi', '512M', '1.5GiB', '2 GB'];

@@ -1,5 +1,5 @@
 /** The value of `--memory-limit`. */
-import { ConfigError } from './config-error.js';
+import { ConfigError } from './config-error.ts';
 
 /** Less than this is probably a number whose unit was forgotten. */
 const BYTES_MIN = 16 * 2 ** 20;

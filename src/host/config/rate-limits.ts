@@ -1,9 +1,9 @@
 /** The flags that limit requests per second. */
 
-import { encodeUtf8 } from '../../base/stdx/index.js';
-import type { RateLimits } from '../../member/api/index.js';
-import { ConfigError } from './config-error.js';
-import type { ResolvedFlags } from './resolved-flags.js';
+import { encodeUtf8 } from '../../base/stdx/index.ts';
+import type { RateLimits } from '../../member/api/index.ts';
+import { ConfigError } from './config-error.ts';
+import type { ResolvedFlags } from './resolved-flags.ts';
 
 function readList(flags: ResolvedFlags, flag: string, what: string): Map<string, number> {
   const limits = new Map<string, number>();

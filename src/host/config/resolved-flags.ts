@@ -11,16 +11,16 @@ import {
   type ParsedFlags,
   parseDuration,
   parseFlagValue,
-} from '../../base/flags/go-flags.js';
-import { refusalOf } from '../../base/flags/retired-flags.js';
-import type { LogLevel } from '../../base/platform/index.js';
-import { ConfigError } from './config-error.js';
-import type { ConfigFile, PlacedKey } from './config-file.js';
-import { meansDefault } from './empty-settings.js';
-import { KNOWN_FLAGS, renameOldFlags } from './flags/flag-aliases.js';
-import { SERVER_FLAGS } from './flags/server-flags.js';
-import { refuseUrlCredentials, shownValue } from './secrets.js';
-import { AS_KEY, NANOSECONDS_PER_MS, type Notation, wantedForm } from './wanted-form.js';
+} from '../../base/flags/go-flags.ts';
+import { refusalOf } from '../../base/flags/retired-flags.ts';
+import type { LogLevel } from '../../base/platform/index.ts';
+import { ConfigError } from './config-error.ts';
+import type { ConfigFile, PlacedKey } from './config-file.ts';
+import { meansDefault } from './empty-settings.ts';
+import { KNOWN_FLAGS, renameOldFlags } from './flags/flag-aliases.ts';
+import { SERVER_FLAGS } from './flags/server-flags.ts';
+import { refuseUrlCredentials, shownValue } from './secrets.ts';
+import { AS_KEY, NANOSECONDS_PER_MS, type Notation, wantedForm } from './wanted-form.ts';
 
 /** A log line to be written once logging is up. */
 export interface ConfigNote {

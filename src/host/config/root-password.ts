@@ -1,9 +1,9 @@
 /** The root password with which a member turns authentication on. */
 import { readFileSync } from 'node:fs';
-import type { ParsedFlags } from '../../base/flags/go-flags.js';
-import { fileText, NOT_TEXT, printable } from '../../base/stdx/index.js';
-import { type ClusterFile, rootPasswordOf } from '../cluster-file/index.js';
-import { ConfigError } from './config-error.js';
+import type { ParsedFlags } from '../../base/flags/go-flags.ts';
+import { fileText, NOT_TEXT, printable } from '../../base/stdx/index.ts';
+import { type ClusterFile, rootPasswordOf } from '../cluster-file/index.ts';
+import { ConfigError } from './config-error.ts';
 import {
   type ConfigNote,
   type Environment,
@@ -11,7 +11,7 @@ import {
   ignoredNote,
   type ResolvedFlags,
   variableValue,
-} from './resolved-flags.js';
+} from './resolved-flags.ts';
 
 /** bcrypt ignores the rest. */
 const PASSWORD_BYTES_MAX = 72;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { shownCommandLine } from './secrets.js';
+import { shownCommandLine } from './secrets.ts';
 
 test('a command line is shown without passwords', () => {
   const words = [

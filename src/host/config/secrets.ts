@@ -1,6 +1,6 @@
 /** Flags whose values are secret: they are kept out of the log and of `/debug/vars`. */
-import { listHasCredentials, withoutPassword, withoutPasswords } from '../../base/stdx/index.js';
-import { ConfigError } from './config-error.js';
+import { listHasCredentials, withoutPassword, withoutPasswords } from '../../base/stdx/index.ts';
+import { ConfigError } from './config-error.ts';
 
 const SECRET_FLAGS: ReadonlySet<string> = new Set(['discovery-password', 'discovery-user']);
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { parseFlagValue } from '../../base/flags/go-flags.js';
-import { ConfigError } from './config-error.js';
-import { parseInitialCluster } from './endpoints.js';
-import { SERVER_FLAGS } from './flags/server-flags.js';
-import { readServerConfig, type ServerConfig } from './server-config.js';
+import { parseFlagValue } from '../../base/flags/go-flags.ts';
+import { ConfigError } from './config-error.ts';
+import { parseInitialCluster } from './endpoints.ts';
+import { SERVER_FLAGS } from './flags/server-flags.ts';
+import { readServerConfig, type ServerConfig } from './server-config.ts';
 
 type Environment = Readonly<Record<string, string>>;
 

@@ -6,37 +6,37 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { FlagError, type ParsedFlags, parseFlags } from '../../base/flags/go-flags.js';
-import { flagSuggestion, similarNames } from '../../base/flags/suggestions.js';
-import { fileText, must, NOT_TEXT } from '../../base/stdx/index.js';
-import type { RateLimits } from '../../member/api/index.js';
+import { FlagError, type ParsedFlags, parseFlags } from '../../base/flags/go-flags.ts';
+import { flagSuggestion, similarNames } from '../../base/flags/suggestions.ts';
+import { fileText, must, NOT_TEXT } from '../../base/stdx/index.ts';
+import type { RateLimits } from '../../member/api/index.ts';
 import {
   type AutoCompaction,
   OLD_PROTOCOL_REMEDY,
   SMALL_COMMIT_INTERVAL_MS,
-} from '../../member/server/index.js';
-import type { ClusterFile } from '../cluster-file/index.js';
-import type { JwtOptions } from '../node/jwt.js';
-import { AuthTokenError, parseAuthToken } from './auth-token.js';
-import { parseAutoCompaction } from './auto-compaction.js';
-import { type AutopilotConfig, changedCandidates, readAutopilot } from './autopilot.js';
-import { type BackupConfig, readBackup } from './backup.js';
-import { readClusterSetting, withIssuedTls } from './cluster-file.js';
-import { ConfigError, SettingError } from './config-error.js';
-import type { ConfigFile, parseConfigFile } from './config-file.js';
-import { notesOf } from './config-notes.js';
-import { type ConsoleConfig, readConsole } from './console.js';
-import { allowedOrigins } from './cors.js';
-import { type DiagnosticsConfig, readDiagnostics } from './diagnostics.js';
-import { type Discovery, readDiscovery } from './discovery.js';
-import { checkClientsFindIt, type Endpoints, readEndpoints } from './endpoints.js';
-import { type FeatureGates, readFeatureGates } from './feature-gates.js';
-import { KNOWN_FLAGS } from './flags/flag-aliases.js';
-import { ignoredSettingNotes } from './ignored-settings.js';
-import { parseLeaderPriority } from './leader-priority.js';
-import { type Logging, readLogging } from './logging.js';
-import { parseMemoryLimit } from './memory-limit.js';
-import { readRateLimits } from './rate-limits.js';
+} from '../../member/server/index.ts';
+import type { ClusterFile } from '../cluster-file/index.ts';
+import type { JwtOptions } from '../node/jwt.ts';
+import { AuthTokenError, parseAuthToken } from './auth-token.ts';
+import { parseAutoCompaction } from './auto-compaction.ts';
+import { type AutopilotConfig, changedCandidates, readAutopilot } from './autopilot.ts';
+import { type BackupConfig, readBackup } from './backup.ts';
+import { readClusterSetting, withIssuedTls } from './cluster-file.ts';
+import { ConfigError, SettingError } from './config-error.ts';
+import type { ConfigFile, parseConfigFile } from './config-file.ts';
+import { notesOf } from './config-notes.ts';
+import { type ConsoleConfig, readConsole } from './console.ts';
+import { allowedOrigins } from './cors.ts';
+import { type DiagnosticsConfig, readDiagnostics } from './diagnostics.ts';
+import { type Discovery, readDiscovery } from './discovery.ts';
+import { checkClientsFindIt, type Endpoints, readEndpoints } from './endpoints.ts';
+import { type FeatureGates, readFeatureGates } from './feature-gates.ts';
+import { KNOWN_FLAGS } from './flags/flag-aliases.ts';
+import { ignoredSettingNotes } from './ignored-settings.ts';
+import { parseLeaderPriority } from './leader-priority.ts';
+import { type Logging, readLogging } from './logging.ts';
+import { parseMemoryLimit } from './memory-limit.ts';
+import { readRateLimits } from './rate-limits.ts';
 import {
   AS_VARIABLE,
   type ConfigNote,
@@ -46,12 +46,12 @@ import {
   resolveFile,
   resolveFlags,
   variableValue,
-} from './resolved-flags.js';
-import { type RootConfig, readRootConfig } from './root-password.js';
-import { type ShownSettings, shownSettings } from './shown-settings.js';
-import { checkCertificateDemands, checkSecureUrls, readTls, type TlsConfig } from './tls.js';
-import { UrlError } from './urls.js';
-import { AS_FLAG, AS_KEY, wantedForm } from './wanted-form.js';
+} from './resolved-flags.ts';
+import { type RootConfig, readRootConfig } from './root-password.ts';
+import { type ShownSettings, shownSettings } from './shown-settings.ts';
+import { checkCertificateDemands, checkSecureUrls, readTls, type TlsConfig } from './tls.ts';
+import { UrlError } from './urls.ts';
+import { AS_FLAG, AS_KEY, wantedForm } from './wanted-form.ts';
 
 const BCRYPT_COST_MIN = 4;
 const BCRYPT_COST_MAX = 31;
@@ -330,7 +330,7 @@ export async function loadServerConfig(
 ): Promise<ServerCommand> {
   const mayNameFile =
     argv.some((word) => word.includes('config-file')) || variableValue(environment, 'config-file');
-  const parseFile = mayNameFile ? (await import('./config-file.js')).parseConfigFile : undefined;
+  const parseFile = mayNameFile ? (await import('./config-file.ts')).parseConfigFile : undefined;
   return readServerConfig(argv, environment, parseFile);
 }
 

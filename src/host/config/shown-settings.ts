@@ -1,9 +1,9 @@
 /** The effective settings for the log, under their flag names as in etcd. Secrets are hidden. */
-import type { FlagSpec, FlagValue } from '../../base/flags/go-flags.js';
-import { durationText } from '../../base/platform/index.js';
-import { SERVER_FLAGS } from './flags/server-flags.js';
-import type { ResolvedFlags } from './resolved-flags.js';
-import { shownValue } from './secrets.js';
+import type { FlagSpec, FlagValue } from '../../base/flags/go-flags.ts';
+import { durationText } from '../../base/platform/index.ts';
+import { SERVER_FLAGS } from './flags/server-flags.ts';
+import type { ResolvedFlags } from './resolved-flags.ts';
+import { shownValue } from './secrets.ts';
 
 export type ShownSettings = Readonly<Record<string, unknown>>;
 

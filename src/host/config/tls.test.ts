@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { parseFlagValue } from '../../base/flags/go-flags.js';
-import { ConfigError } from './config-error.js';
-import { SERVER_FLAGS } from './flags/server-flags.js';
-import type { ResolvedFlags } from './resolved-flags.js';
-import { checkSecureUrls, readTls, type TlsConfig } from './tls.js';
-import { parseMemberUrls } from './urls.js';
+import { parseFlagValue } from '../../base/flags/go-flags.ts';
+import { ConfigError } from './config-error.ts';
+import { SERVER_FLAGS } from './flags/server-flags.ts';
+import type { ResolvedFlags } from './resolved-flags.ts';
+import { checkSecureUrls, readTls, type TlsConfig } from './tls.ts';
+import { parseMemberUrls } from './urls.ts';
 
 /** Flags with their defaults but for what is given. */
 function flagsOf(given: Readonly<Record<string, string>>): ResolvedFlags {

@@ -1,10 +1,10 @@
 /** The flags of TLS: `--cert-file` and its like for clients, `--peer-cert-file` and its like for members. */
-import { CipherSuiteError, cipherList } from '../node/tls/cipher-suites.js';
-import { hasCertificate, type TlsSettings, type TlsVersion, type TlsVersions } from '../node/tls/settings.js';
-import { ConfigError, SettingError } from './config-error.js';
-import type { Endpoints } from './endpoints.js';
-import type { ResolvedFlags } from './resolved-flags.js';
-import { isSecure, type MemberUrl } from './urls.js';
+import { CipherSuiteError, cipherList } from '../node/tls/cipher-suites.ts';
+import { hasCertificate, type TlsSettings, type TlsVersion, type TlsVersions } from '../node/tls/settings.ts';
+import { ConfigError, SettingError } from './config-error.ts';
+import type { Endpoints } from './endpoints.ts';
+import type { ResolvedFlags } from './resolved-flags.ts';
+import { isSecure, type MemberUrl } from './urls.ts';
 
 /** Certificates that a member makes for itself. */
 export interface AutoTls {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { checkAdvertised, checkBindable, parseMemberUrl, parseMemberUrls, UrlError } from './urls.js';
+import { checkAdvertised, checkBindable, parseMemberUrl, parseMemberUrls, UrlError } from './urls.ts';
 
 function problem(work: () => unknown): string {
   try {

@@ -1,5 +1,5 @@
 /** etcd's rules for URL lists of listeners and members. */
-import { canonicalAddress } from '../../base/stdx/index.js';
+import { canonicalAddress } from '../../base/stdx/index.ts';
 
 export interface MemberUrl {
   /** As given, without a trailing slash. */

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { parseConfigFile } from './config-file.js';
-import { SERVER_FLAGS } from './flags/server-flags.js';
-import { readServerConfig } from './server-config.js';
+import { parseConfigFile } from './config-file.ts';
+import { SERVER_FLAGS } from './flags/server-flags.ts';
+import { readServerConfig } from './server-config.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'forms-'));
 after(() => rmSync(folder, { recursive: true }));

@@ -1,7 +1,7 @@
 /** Says which form a setting takes. The example is the rejected value in that form, where its meaning is clear. */
-import { type FlagSpec, parseDuration } from '../../base/flags/go-flags.js';
-import { BACKUP_FLAGS } from './flags/backup-flags.js';
-import { parseSize } from './memory-limit.js';
+import { type FlagSpec, parseDuration } from '../../base/flags/go-flags.ts';
+import { BACKUP_FLAGS } from './flags/backup-flags.ts';
+import { parseSize } from './memory-limit.ts';
 
 /** Writes a setting as the user has given it: in the file, as a flag or as an environment variable. */
 export type Notation = (flag: string, value: string) => string;

@@ -1,5 +1,5 @@
 /** Parses plain YAML 1.1 scalars as etcd's YAML library does. */
-import { parseInteger } from '../../base/flags/go-flags.js';
+import { parseInteger } from '../../base/flags/go-flags.ts';
 
 const FLOAT = /^[-+]?(\.\d+|\d+(\.\d*)?)([eE][-+]?\d+)?$/;
 

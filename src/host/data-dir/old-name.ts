@@ -4,10 +4,10 @@
  */
 import { lstatSync, readFileSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { adopt } from '../node/fs/owner.js';
-import { syncDirOf } from '../node/fs/publish.js';
-import type { Folders } from './copies/files.js';
-import { homeOf, isPresent } from './takeover/layout.js';
+import { adopt } from '../node/fs/owner.ts';
+import { syncDirOf } from '../node/fs/publish.ts';
+import type { Folders } from './copies/files.ts';
+import { homeOf, isPresent } from './takeover/layout.ts';
 
 /** Releases up to 0.8 have the database at the first of these. */
 export function oldNamesOf({ backendPath, memberDir }: Folders): string[] {

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
-import { type FirstStart, restoredLogStart } from '../../member/lifecycle/index.js';
-import { type DataDir, randomSalt, stampOfNewLog } from '../../store/storage/index.js';
-import { systemRandom } from '../node/random.js';
-import { moveOver } from './copies/files.js';
-import { stampDatabase } from './database.js';
-import { addOldNames } from './old-name.js';
-import { writeLog } from './takeover/convert.js';
+import { type FirstStart, restoredLogStart } from '../../member/lifecycle/index.ts';
+import { type DataDir, randomSalt, stampOfNewLog } from '../../store/storage/index.ts';
+import { systemRandom } from '../node/random.ts';
+import { moveOver } from './copies/files.ts';
+import { stampDatabase } from './database.ts';
+import { addOldNames } from './old-name.ts';
+import { writeLog } from './takeover/convert.ts';
 
 /** Moves a restored database into place, unless an interrupted call has done so, and creates its log with this term in the hard state. */
 export async function installRestored(

@@ -1,9 +1,9 @@
 /** Measures the file system that holds a member's database. */
 import { dirname } from 'node:path';
-import { bytesText, type LogSink, quotaFitting } from '../../base/platform/index.js';
-import type { DatabaseVolume } from '../../member/lifecycle/index.js';
-import { diskSpaceOf } from '../node/fs/disk-space.js';
-import { bytesOf, type Folders } from './copies/files.js';
+import { bytesText, type LogSink, quotaFitting } from '../../base/platform/index.ts';
+import type { DatabaseVolume } from '../../member/lifecycle/index.ts';
+import { diskSpaceOf } from '../node/fs/disk-space.ts';
+import { bytesOf, type Folders } from './copies/files.ts';
 
 export class FileVolume implements DatabaseVolume {
   readonly #folders: Folders;

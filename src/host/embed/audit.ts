@@ -1,14 +1,14 @@
 /** Connects the audit log to its destination. This file is loaded only if `--audit-log` is set. */
-import type { LogSink } from '../../base/platform/index.js';
-import type { Exposition } from '../../member/api/index.js';
-import { type AuditedMember, AuditLog, audited } from '../../member/audit/index.js';
-import { BootstrapError } from '../../member/lifecycle/index.js';
-import type { ServiceTable } from '../../rpc/transport/index.js';
-import type { AuditConfig } from '../config/audit.js';
-import { systemClock } from '../node/clock.js';
-import { AUDIT_FILES, type AuditDestination, openAuditFile } from '../node/fs/audit-file.js';
-import { openStandardStream } from '../node/log-destination.js';
-import { LogWriter } from '../node/log-writer.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import type { Exposition } from '../../member/api/index.ts';
+import { type AuditedMember, AuditLog, audited } from '../../member/audit/index.ts';
+import { BootstrapError } from '../../member/lifecycle/index.ts';
+import type { ServiceTable } from '../../rpc/transport/index.ts';
+import type { AuditConfig } from '../config/audit.ts';
+import { systemClock } from '../node/clock.ts';
+import { AUDIT_FILES, type AuditDestination, openAuditFile } from '../node/fs/audit-file.ts';
+import { openStandardStream } from '../node/log-destination.ts';
+import { LogWriter } from '../node/log-writer.ts';
 
 /** About 20,000 lines wait for a slow destination. */
 const QUEUE_BYTES_MAX = 4 * 1024 * 1024;

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import type { LogSink } from '../../base/platform/index.js';
-import { DAMAGE_MARK_NAME, damageMarkText } from '../../member/lifecycle/index.js';
-import type { DataDir } from '../../store/storage/index.js';
-import { writeOwnedFile } from '../node/fs/owner.js';
-import { CorruptBackendError, checkLmdbFile } from '../node/lmdb/check.js';
-import { catchMappedFileFaults } from '../node/runtime/mapped-file-fault.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import { DAMAGE_MARK_NAME, damageMarkText } from '../../member/lifecycle/index.ts';
+import type { DataDir } from '../../store/storage/index.ts';
+import { writeOwnedFile } from '../node/fs/owner.ts';
+import { CorruptBackendError, checkLmdbFile } from '../node/lmdb/check.ts';
+import { catchMappedFileFaults } from '../node/runtime/mapped-file-fault.ts';
 
 /** Holds the time of the last restart for which no damage was found. It outlasts the restart. */
 const RESTARTED_AT = 'QUOIN_RESTARTED_AT';

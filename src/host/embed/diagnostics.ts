@@ -1,15 +1,15 @@
 /** Opens tracing and profiling. Their code is loaded only if they are on. */
 
-import type { LogSink } from '../../base/platform/index.js';
-import { withoutPassword } from '../../base/stdx/index.js';
-import type { Closing } from '../../member/lifecycle/index.js';
-import type { Member } from '../../member/server/index.js';
-import { shownCommandLine } from '../config/secrets.js';
-import type { ServerConfig } from '../config/server-config.js';
-import { serverClock } from '../node/clock.js';
-import { systemRandom } from '../node/random.js';
-import type { Profiling } from '../profiling/index.js';
-import type { Tracing } from '../tracing/index.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import { withoutPassword } from '../../base/stdx/index.ts';
+import type { Closing } from '../../member/lifecycle/index.ts';
+import type { Member } from '../../member/server/index.ts';
+import { shownCommandLine } from '../config/secrets.ts';
+import type { ServerConfig } from '../config/server-config.ts';
+import { serverClock } from '../node/clock.ts';
+import { systemRandom } from '../node/random.ts';
+import type { Profiling } from '../profiling/index.ts';
+import type { Tracing } from '../tracing/index.ts';
 
 /** As in etcd, a bad address does not prevent the start. */
 export async function startTracing(
@@ -19,7 +19,7 @@ export async function startTracing(
   closing: Closing,
 ): Promise<Tracing | undefined> {
   if (options === undefined) return undefined;
-  const { openTracing } = await import('../tracing/index.js');
+  const { openTracing } = await import('../tracing/index.ts');
   try {
     const tracing = openTracing(options, { member, clock: serverClock, random: systemRandom, log });
     closing.add(() => tracing.close());
@@ -48,7 +48,7 @@ export async function startProfiling(
 ): Promise<Profiling | undefined> {
   if (!config.enablePprof) return undefined;
   try {
-    const { Profiling } = await import('../profiling/index.js');
+    const { Profiling } = await import('../profiling/index.ts');
     const profiling = new Profiling({
       pauseMsMax: () => (mayPause(member()) ? Number.POSITIVE_INFINITY : config.electionMs / 2),
       commandLine: shownCommandLine([process.argv[1] ?? process.execPath, ...process.argv.slice(2)]),

@@ -7,13 +7,13 @@ import {
   type MemberOptions,
   peerTls,
   SocketMember,
-} from '../../../tests/support/fixtures/peer/socket-member.js';
-import { freePort } from '../../../tests/support/harness/index.js';
-import { Prng } from '../../base/stdx/index.js';
-import type { PromotionOutcome } from '../../member/server/index.js';
-import { EMPTY_CONF_STATE, type Message } from '../../raft/index.js';
-import { encodeLeaseKeys, Reason } from '../../rpc/wire/index.js';
-import { openEtcdPeerNetwork } from './peer-network.js';
+} from '../../../tests/support/fixtures/peer/socket-member.ts';
+import { freePort } from '../../../tests/support/harness/index.ts';
+import { Prng } from '../../base/stdx/index.ts';
+import type { PromotionOutcome } from '../../member/server/index.ts';
+import { EMPTY_CONF_STATE, type Message } from '../../raft/index.ts';
+import { encodeLeaseKeys, Reason } from '../../rpc/wire/index.ts';
+import { openEtcdPeerNetwork } from './peer-network.ts';
 
 const closing: (() => Promise<void>)[] = [];
 after(async () => {

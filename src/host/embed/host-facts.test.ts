@@ -4,11 +4,11 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import { eventually, TestAuthority, tempDir } from '../../../tests/support/harness/index.js';
-import type { CopyStore } from '../../member/lifecycle/index.js';
-import { readServerConfig } from '../config/server-config.js';
-import { HostFactsReader } from './host-facts.js';
-import { openTls } from './listeners/tls-files.js';
+import { eventually, TestAuthority, tempDir } from '../../../tests/support/harness/index.ts';
+import type { CopyStore } from '../../member/lifecycle/index.ts';
+import { readServerConfig } from '../config/server-config.ts';
+import { HostFactsReader } from './host-facts.ts';
+import { openTls } from './listeners/tls-files.ts';
 
 const path = tempDir('host');
 const folders = { path, memberDir: path, walDir: path };

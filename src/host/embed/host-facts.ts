@@ -1,15 +1,15 @@
 /** Reads the free space and the certificates of a member. Only a scrape or a report pays for it. */
 
 import { statSync } from 'node:fs';
-import type { LogSink } from '../../base/platform/index.js';
-import type { CertificateValidity, HostFacts, VolumeSpace } from '../../member/api/index.js';
-import type { MemberFiles } from '../../member/lifecycle/index.js';
-import { diskSpaceOf } from '../node/fs/disk-space.js';
-import { whyCacheIsUnknown } from '../node/lmdb/mapping-calls.js';
-import type { ReloadingFiles } from '../node/tls/reloading-files.js';
-import { admitsClientsAsPeers } from '../node/tls/shared-authority.js';
-import type { MemberTls } from './listeners/tls-files.js';
-import { UnusedDatabases } from './unused-databases.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import type { CertificateValidity, HostFacts, VolumeSpace } from '../../member/api/index.ts';
+import type { MemberFiles } from '../../member/lifecycle/index.ts';
+import { diskSpaceOf } from '../node/fs/disk-space.ts';
+import { whyCacheIsUnknown } from '../node/lmdb/mapping-calls.ts';
+import type { ReloadingFiles } from '../node/tls/reloading-files.ts';
+import { admitsClientsAsPeers } from '../node/tls/shared-authority.ts';
+import type { MemberTls } from './listeners/tls-files.ts';
+import { UnusedDatabases } from './unused-databases.ts';
 
 export class HostFactsReader {
   readonly #folders: MemberFiles['folders'];

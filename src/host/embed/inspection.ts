@@ -10,17 +10,17 @@ import {
   REVISION_TIME_MS,
   RevisionTimes,
   SlowRequests,
-} from '../../member/api/index.js';
-import type { Closing, Condition } from '../../member/lifecycle/index.js';
-import type { Routes } from '../../member/peer/index.js';
-import type { AutomaticActions } from '../../member/server/index.js';
-import type { MethodHandler } from '../../rpc/transport/index.js';
-import type { MemberView } from '../../rpc/wire/index.js';
-import type { ReloadingFiles } from '../node/tls/reloading-files.js';
-import type { Audit } from './audit.js';
-import type { MemberBackup } from './backup/member-backup.js';
-import type { OpenMember } from './open-member.js';
-import { peerCaller } from './peer-network.js';
+} from '../../member/api/index.ts';
+import type { Closing, Condition } from '../../member/lifecycle/index.ts';
+import type { Routes } from '../../member/peer/index.ts';
+import type { AutomaticActions } from '../../member/server/index.ts';
+import type { MethodHandler } from '../../rpc/transport/index.ts';
+import type { MemberView } from '../../rpc/wire/index.ts';
+import type { ReloadingFiles } from '../node/tls/reloading-files.ts';
+import type { Audit } from './audit.ts';
+import type { MemberBackup } from './backup/member-backup.ts';
+import type { OpenMember } from './open-member.ts';
+import { peerCaller } from './peer-network.ts';
 
 export interface InspectionSetup {
   readonly actions: AutomaticActions;

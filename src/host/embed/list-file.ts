@@ -1,9 +1,9 @@
 /** Follows `initial-cluster` in the configuration file. */
 import { readFile, stat } from 'node:fs/promises';
-import type { LogSink } from '../../base/platform/index.js';
-import { withoutPasswords } from '../../base/stdx/index.js';
-import type { AutopilotConfig } from '../config/autopilot.js';
-import { systemClock } from '../node/clock.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import { withoutPasswords } from '../../base/stdx/index.ts';
+import type { AutopilotConfig } from '../config/autopilot.ts';
+import { systemClock } from '../node/clock.ts';
 
 type MemberList = AutopilotConfig['candidates'];
 

@@ -1,7 +1,7 @@
 /** A disk and a backend that are gone with the server: for tests, and for programs that need a store while they run. */
-import { MemorySpool } from '../../member/server/index.js';
-import { MemoryBackend, MemoryDisk, openDataDir } from '../../store/storage/index.js';
-import type { OpenStorage } from './storage.js';
+import { MemorySpool } from '../../member/server/index.ts';
+import { MemoryBackend, MemoryDisk, openDataDir } from '../../store/storage/index.ts';
+import type { OpenStorage } from './storage.ts';
 
 /** Files of a log are filled with zeros when they are made, which costs memory here and time at the start. */
 const SMALL_SEGMENTS = { segmentBytesFirst: 64 * 1024, segmentBytesMax: 4 * 1024 * 1024 };

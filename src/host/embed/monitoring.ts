@@ -1,6 +1,6 @@
 /** The member's monitoring: health, metrics and `/debug/vars`, wired to where they are counted. */
 
-import type { Endpoint } from '../../member/api/index.js';
+import type { Endpoint } from '../../member/api/index.ts';
 import {
   CallMetrics,
   conditionEndpoint,
@@ -17,16 +17,16 @@ import {
   writeConditionMetrics,
   writeHostMetrics,
   writeMemberMetrics,
-} from '../../member/api/index.js';
-import { CallCounters } from '../../rpc/transport/index.js';
-import { API_VERSION } from '../../rpc/wire/index.js';
-import { shownCommandLine } from '../config/secrets.js';
-import type { ServerConfig } from '../config/server-config.js';
-import { gzip } from '../node/gzip.js';
-import { AnonymousMemory } from '../node/runtime/anonymous-memory.js';
-import { fileDescriptorLimit, RuntimeMetrics } from '../node/runtime/runtime-metrics.js';
-import type { InspectionSetup } from './inspection.js';
-import type { OpenMember } from './open-member.js';
+} from '../../member/api/index.ts';
+import { CallCounters } from '../../rpc/transport/index.ts';
+import { API_VERSION } from '../../rpc/wire/index.ts';
+import { shownCommandLine } from '../config/secrets.ts';
+import type { ServerConfig } from '../config/server-config.ts';
+import { gzip } from '../node/gzip.ts';
+import { AnonymousMemory } from '../node/runtime/anonymous-memory.ts';
+import { fileDescriptorLimit, RuntimeMetrics } from '../node/runtime/runtime-metrics.ts';
+import type { InspectionSetup } from './inspection.ts';
+import type { OpenMember } from './open-member.ts';
 
 export interface Monitoring {
   /** For the connections of the client port. */

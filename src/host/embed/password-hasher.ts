@@ -1,10 +1,10 @@
-import type { PasswordHasher } from '../../base/platform/index.js';
+import type { PasswordHasher } from '../../base/platform/index.ts';
 
 /** Loads bcrypt, which is native code, only for the first password, because many stores have no users. */
 export function passwordHasher(cost: number): PasswordHasher {
   let loading: Promise<PasswordHasher> | undefined;
   const hasher = (): Promise<PasswordHasher> => {
-    loading ??= import('../node/password-hash.js').then(({ bcryptHasher }) => bcryptHasher(cost));
+    loading ??= import('../node/password-hash.ts').then(({ bcryptHasher }) => bcryptHasher(cost));
     return loading;
   };
   return {

@@ -2,7 +2,7 @@
  * The peer port's endpoints over HTTP/1.1, as etcd's: the members, which a member asks before it joins,
  * and the version. Served from local state; only what changes the members asks for a user.
  */
-import type { HttpRequest } from '../../base/platform/index.js';
+import type { HttpRequest } from '../../base/platform/index.ts';
 import {
   type Endpoint,
   FOREIGN_PAGE,
@@ -12,13 +12,13 @@ import {
   mayBeRebound,
   TEXT_HEADERS,
   versionEndpoint,
-} from '../../member/api/index.js';
-import type { ClusterView } from '../../member/peer/index.js';
-import { encodeMemberJson } from '../../store/formats/index.js';
-import type { Member } from '../../store/membership/index.js';
-import { FORMAT_VERSION } from '../../store/storage/index.js';
-import type { HttpHandler } from '../node/http/http-server.js';
-import type { ServedPeerNetwork } from './peer-network.js';
+} from '../../member/api/index.ts';
+import type { ClusterView } from '../../member/peer/index.ts';
+import { encodeMemberJson } from '../../store/formats/index.ts';
+import type { Member } from '../../store/membership/index.ts';
+import { FORMAT_VERSION } from '../../store/storage/index.ts';
+import type { HttpHandler } from '../node/http/http-server.ts';
+import type { ServedPeerNetwork } from './peer-network.ts';
 
 export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
   /** The API version; clusters are of its minor release. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createServer as createHttpServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { peerPolls, peerQueries } from './peer-network.js';
+import { peerPolls, peerQueries } from './peer-network.ts';
 
 async function serve(t: TestContext, listener: RequestListener): Promise<string> {
   const server = createHttpServer(listener);

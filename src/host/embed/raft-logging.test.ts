@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { raftLog } from './raft-logging.js';
+import { raftLog } from './raft-logging.ts';
 
 test('a repeated acknowledgment of durable entries is logged only at the debug level', () => {
   const linesOf = (isVerbose: boolean): string[] => {

@@ -2,8 +2,8 @@
  * Raft's decisions as lines of the log: elections, votes and changes of the configuration are what etcd's operators
  * look for.
  */
-import type { LogLevel, LogSink } from '../../base/platform/index.js';
-import { etcdLogLines, type TraceEvent } from '../../raft/index.js';
+import type { LogLevel, LogSink } from '../../base/platform/index.ts';
+import { etcdLogLines, type TraceEvent } from '../../raft/index.ts';
 
 const LEVELS: Readonly<Record<string, LogLevel>> = {
   DEBUG: 'debug',

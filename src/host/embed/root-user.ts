@@ -3,9 +3,9 @@
  * follows from the member's state, so several members can do this at once, and a kill at any point is harmless.
  */
 
-import type { LogSink, PasswordHasher } from '../../base/platform/index.js';
-import type { Closing } from '../../member/lifecycle/index.js';
-import type { Member } from '../../member/server/index.js';
+import type { LogSink, PasswordHasher } from '../../base/platform/index.ts';
+import type { Closing } from '../../member/lifecycle/index.ts';
+import type { Member } from '../../member/server/index.ts';
 import {
   AuthDisableRequest,
   AuthEnableRequest,
@@ -16,11 +16,11 @@ import {
   AuthUserGrantRoleRequest,
   type MessageType,
   RequestKind,
-} from '../../rpc/wire/index.js';
-import { type AuthStore, type Credentials, ROOT } from '../../store/auth/index.js';
-import type { ServerConfig } from '../config/server-config.js';
-import { systemClock } from '../node/clock.js';
-import { passwordHasher } from './password-hasher.js';
+} from '../../rpc/wire/index.ts';
+import { type AuthStore, type Credentials, ROOT } from '../../store/auth/index.ts';
+import type { ServerConfig } from '../config/server-config.ts';
+import { systemClock } from '../node/clock.ts';
+import { passwordHasher } from './password-hasher.ts';
 
 const RETRY_MS = 200;
 

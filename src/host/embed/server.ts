@@ -8,15 +8,15 @@
  * optional features.
  */
 
-import type { MemoryPlan } from '../../base/memory/index.js';
-import type { LogSink } from '../../base/platform/index.js';
+import type { MemoryPlan } from '../../base/memory/index.ts';
+import type { LogSink } from '../../base/platform/index.ts';
 import {
   type ApiContext,
   HttpRouter,
   judgeAdmin,
   knownUser,
   writeProgressOf,
-} from '../../member/api/index.js';
+} from '../../member/api/index.ts';
 import {
   AbandonedError,
   type Closing,
@@ -24,37 +24,37 @@ import {
   type Opening,
   type ServerEnd,
   Supervisor,
-} from '../../member/lifecycle/index.js';
-import type { AutomaticActions } from '../../member/server/index.js';
-import { type ServerCall, type ServiceTable, SlowCalls } from '../../rpc/transport/index.js';
-import { API_VERSION } from '../../rpc/wire/index.js';
-import { type DataDir, Wal } from '../../store/storage/index.js';
-import { withAssignedPorts } from '../config/assigned-ports.js';
-import type { ServerConfig } from '../config/server-config.js';
-import { folderFlagsOf } from '../data-dir/folder-flags.js';
-import { serverClock } from '../node/clock.js';
-import { gunzip } from '../node/gunzip.js';
-import { createHttpServer } from '../node/http/http-server.js';
-import type { OpenConnections } from '../node/net/open-connections.js';
-import { readMemory } from '../node/runtime/memory-limit.js';
-import type { Profiling } from '../profiling/index.js';
-import type { Tracing } from '../tracing/index.js';
-import type { Audit } from './audit.js';
-import { backupOf, standBy, startPortsOf } from './backup/hooks.js';
-import type { MemberConsole } from './console/member-console.js';
-import { startProfiling, startTracing } from './diagnostics.js';
-import { type InspectionSetup, type OpenInspection, openInspection } from './inspection.js';
-import { type ClientHttpParts, clientHttp } from './listeners/client-http.js';
-import type { ClientListeners } from './listeners/client-listeners.js';
-import type { MetricsListeners } from './listeners/metrics-listeners.js';
-import type { PeerListeners } from './listeners/peer-listener.js';
-import { type Monitoring, openMonitoring } from './monitoring.js';
-import { type OpenMember, openMember } from './open-member.js';
-import { peerEndpoints } from './peer-endpoints.js';
-import { requireRootPassword } from './root-user.js';
-import { closingFields, noteServing, noteStart, noteUnknownCache } from './start-note.js';
-import { type MemberStorage, type OpenStorage, openOnDisk } from './storage.js';
-import { bindListeners, listenWithoutMember, SYSTEM, supervisorSettingsOf } from './supervision.js';
+} from '../../member/lifecycle/index.ts';
+import type { AutomaticActions } from '../../member/server/index.ts';
+import { type ServerCall, type ServiceTable, SlowCalls } from '../../rpc/transport/index.ts';
+import { API_VERSION } from '../../rpc/wire/index.ts';
+import { type DataDir, Wal } from '../../store/storage/index.ts';
+import { withAssignedPorts } from '../config/assigned-ports.ts';
+import type { ServerConfig } from '../config/server-config.ts';
+import { folderFlagsOf } from '../data-dir/folder-flags.ts';
+import { serverClock } from '../node/clock.ts';
+import { gunzip } from '../node/gunzip.ts';
+import { createHttpServer } from '../node/http/http-server.ts';
+import type { OpenConnections } from '../node/net/open-connections.ts';
+import { readMemory } from '../node/runtime/memory-limit.ts';
+import type { Profiling } from '../profiling/index.ts';
+import type { Tracing } from '../tracing/index.ts';
+import type { Audit } from './audit.ts';
+import { backupOf, standBy, startPortsOf } from './backup/hooks.ts';
+import type { MemberConsole } from './console/member-console.ts';
+import { startProfiling, startTracing } from './diagnostics.ts';
+import { type InspectionSetup, type OpenInspection, openInspection } from './inspection.ts';
+import { type ClientHttpParts, clientHttp } from './listeners/client-http.ts';
+import type { ClientListeners } from './listeners/client-listeners.ts';
+import type { MetricsListeners } from './listeners/metrics-listeners.ts';
+import type { PeerListeners } from './listeners/peer-listener.ts';
+import { type Monitoring, openMonitoring } from './monitoring.ts';
+import { type OpenMember, openMember } from './open-member.ts';
+import { peerEndpoints } from './peer-endpoints.ts';
+import { requireRootPassword } from './root-user.ts';
+import { closingFields, noteServing, noteStart, noteUnknownCache } from './start-note.ts';
+import { type MemberStorage, type OpenStorage, openOnDisk } from './storage.ts';
+import { bindListeners, listenWithoutMember, SYSTEM, supervisorSettingsOf } from './supervision.ts';
 
 /** grpc-go's receive limit is the largest request plus this much for its envelope. */
 const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
@@ -271,7 +271,7 @@ export class Server {
   async #openAudit(closing: Closing): Promise<Audit | undefined> {
     const { config, log } = this.#parts;
     if (config.audit === undefined || this.#audit !== undefined) return this.#audit;
-    const { Audit } = await import('./audit.js');
+    const { Audit } = await import('./audit.ts');
     if (closing.hasBegun) throw new AbandonedError();
     this.#audit = new Audit(config.audit, config.name, log);
     return this.#audit;
@@ -281,7 +281,7 @@ export class Server {
   async #bindConsole(connections: OpenConnections, closing: Closing): Promise<string | undefined> {
     const { config, log } = this.#parts;
     if (config.console.urls.length === 0) return undefined;
-    this.#console ??= new (await import('./console/member-console.js')).MemberConsole(config, log);
+    this.#console ??= new (await import('./console/member-console.ts')).MemberConsole(config, log);
     await this.#console.bind(connections, closing);
     return this.#console.advertisedUrl;
   }

@@ -1,8 +1,8 @@
 /** Follows the file that holds the desired number of members. */
 
-import type { LogSink } from '../../base/platform/index.js';
-import { type AutopilotConfig, readSizeFile } from '../config/autopilot.js';
-import { systemClock } from '../node/clock.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import { type AutopilotConfig, readSizeFile } from '../config/autopilot.ts';
+import { systemClock } from '../node/clock.ts';
 
 /** The size is asked for with every response to a peer, and the file is read at most this often. */
 const REREAD_MS = 250;

@@ -1,14 +1,14 @@
 /** Logs etcd's startup lines, with the effective configuration. */
 
 import { availableParallelism, cpus } from 'node:os';
-import type { LogSink } from '../../base/platform/index.js';
-import { limitFields } from '../../member/server/index.js';
-import { API_VERSION, QUOIN_VERSION } from '../../rpc/wire/index.js';
-import type { DataDir } from '../../store/storage/index.js';
-import { shownCommandLine } from '../config/secrets.js';
-import type { ServerConfig } from '../config/server-config.js';
-import { whyCacheIsUnknown } from '../node/lmdb/mapping-calls.js';
-import { readMemory } from '../node/runtime/memory-limit.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import { limitFields } from '../../member/server/index.ts';
+import { API_VERSION, QUOIN_VERSION } from '../../rpc/wire/index.ts';
+import type { DataDir } from '../../store/storage/index.ts';
+import { shownCommandLine } from '../config/secrets.ts';
+import type { ServerConfig } from '../config/server-config.ts';
+import { whyCacheIsUnknown } from '../node/lmdb/mapping-calls.ts';
+import { readMemory } from '../node/runtime/memory-limit.ts';
 
 function urlFields(config: ServerConfig): Readonly<Record<string, unknown>> {
   const texts = (urls: readonly { readonly text: string }[]): string[] => urls.map(({ text }) => text);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { BACKGROUND_BYTES_MIN, BackgroundSha256, newSha256 } from './background-sha256.js';
+import { BACKGROUND_BYTES_MIN, BackgroundSha256, newSha256 } from './background-sha256.ts';
 
 const skip = process.platform !== 'linux' && 'elsewhere Node.js may not export OpenSSL';
 

@@ -4,8 +4,8 @@
  * need its own heap, and aborts the process if it cannot get one.
  */
 import { createHash, type Hash } from 'node:crypto';
-import { assert, ByteWriter } from '../../base/stdx/index.js';
-import { loadPackage } from './runtime/load-package.js';
+import { assert, ByteWriter } from '../../base/stdx/index.ts';
+import { loadPackage } from './runtime/load-package.ts';
 
 /** Smaller inputs take less time to hash than the library takes to load. */
 export const BACKGROUND_BYTES_MIN = 16 * 1024 * 1024;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from 'node:zlib';
-import { crc32c, Prng, useNativeCrc32c } from '../../base/stdx/index.js';
-import { loadNativeChecksums, NODE_CRC32 } from './checksum.js';
+import { crc32c, Prng, useNativeCrc32c } from '../../base/stdx/index.ts';
+import { loadNativeChecksums, NODE_CRC32 } from './checksum.ts';
 
 const BYTES = new Prng(1).bytes(1_100_000).subarray(3);
 const LENGTHS = [...Array.from({ length: 1100 }, (_, i) => i), 24_575, 24_576, 65_537, 1_048_577];

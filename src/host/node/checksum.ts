@@ -1,7 +1,7 @@
 /** The checksums on Node.js. An optional package computes them about ten times as fast as JavaScript or a plain zlib. */
 import { crc32 as zlibCrc32 } from 'node:zlib';
-import { crc32c, type NativeCrc, useNativeCrc32c, viewOf } from '../../base/stdx/index.js';
-import { loadPackage } from './runtime/load-package.js';
+import { crc32c, type NativeCrc, useNativeCrc32c, viewOf } from '../../base/stdx/index.ts';
+import { loadPackage } from './runtime/load-package.ts';
 
 interface NativeChecksums {
   readonly crc32: NativeCrc;

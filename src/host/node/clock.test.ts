@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { serverClock, systemClock } from './clock.js';
+import { serverClock, systemClock } from './clock.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 

@@ -1,5 +1,5 @@
-import type { Clock, Timer } from '../../base/platform/index.js';
-import { realImmediate, runDeferred, serverWork } from './runtime/deferred-work.js';
+import type { Clock, Timer } from '../../base/platform/index.ts';
+import { realImmediate, runDeferred, serverWork } from './runtime/deferred-work.ts';
 
 /** The time of day, also while a program's tests fake `Date`. */
 export const realWallTime: () => number = Date.now;

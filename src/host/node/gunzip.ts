@@ -1,6 +1,6 @@
 /** Decompresses gzip with a limit on the output size. */
 import { gunzipSync } from 'node:zlib';
-import { noteActivity } from '../../base/stdx/index.js';
+import { noteActivity } from '../../base/stdx/index.ts';
 
 /** Returns undefined for invalid gzip, and 'too large' if the content would exceed `maxBytes`. */
 export function gunzip(bytes: Uint8Array, maxBytes: number): Uint8Array | undefined | 'too large' {

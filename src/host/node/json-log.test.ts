@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { JsonLog, type LogOptions } from './json-log.js';
+import { JsonLog, type LogOptions } from './json-log.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'quoin-log-'));
 after(() => rmSync(dir, { recursive: true }));

@@ -4,12 +4,12 @@
  */
 
 import { existsSync } from 'node:fs';
-import type { LogLevel, LogSink, Progress } from '../../base/platform/index.js';
-import { type LogRotation, RotatingFile } from './fs/rotating-file.js';
-import { LogCallers, mayRepeat } from './log-caller.js';
-import { type LogDestination, openLogFile, openStandardStream } from './log-destination.js';
-import { LogWriter } from './log-writer.js';
-import { sourceStackOf } from './source-lines.js';
+import type { LogLevel, LogSink, Progress } from '../../base/platform/index.ts';
+import { type LogRotation, RotatingFile } from './fs/rotating-file.ts';
+import { LogCallers, mayRepeat } from './log-caller.ts';
+import { type LogDestination, openLogFile, openStandardStream } from './log-destination.ts';
+import { LogWriter } from './log-writer.ts';
+import { sourceStackOf } from './source-lines.ts';
 
 const SEVERITY: Record<LogLevel, number> = { debug: 0, info: 1, warn: 2, error: 3, fatal: 6 };
 

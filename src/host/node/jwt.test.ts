@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { SignJWT } from 'jose';
-import { type JwtMethod, openJwtSigner } from './jwt.js';
-import { bcryptHasher } from './password-hash.js';
+import { type JwtMethod, openJwtSigner } from './jwt.ts';
+import { bcryptHasher } from './password-hash.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quoin-jwt-'));
 after(() => rmSync(folder, { recursive: true }));

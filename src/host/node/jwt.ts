@@ -2,9 +2,9 @@
 
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import type { SignedLogin, TokenSigner } from '../../base/platform/index.js';
-import { threadPool } from './thread-pool.js';
-import { pemBytes } from './tls/pem.js';
+import type { SignedLogin, TokenSigner } from '../../base/platform/index.ts';
+import { threadPool } from './thread-pool.ts';
+import { pemBytes } from './tls/pem.ts';
 
 export const JWT_METHODS = [
   'HS256',

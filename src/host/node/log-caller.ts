@@ -2,7 +2,7 @@
  * Where a log line comes from, as `folder/file:line` (etcd's `caller`). A stack costs tens of microseconds, more than the
  * line itself, so it is taken once for each message.
  */
-import { sourceLineOf } from './source-lines.js';
+import { sourceLineOf } from './source-lines.ts';
 
 /** Far more than the messages in the source, so only dynamically built texts reach this limit. */
 const MESSAGES_MAX = 1000;

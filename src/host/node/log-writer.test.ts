@@ -3,9 +3,9 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { closeSync, constants, openSync, readFileSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { eventually, tempDir } from '../../../tests/support/harness/index.js';
-import { openLogFile } from './log-destination.js';
-import { LogWriter } from './log-writer.js';
+import { eventually, tempDir } from '../../../tests/support/harness/index.ts';
+import { openLogFile } from './log-destination.ts';
+import { LogWriter } from './log-writer.ts';
 
 const skip = process.platform === 'linux' ? false : 'there is no /proc here';
 const OPTIONS = { queueBytesMax: 100_000, droppedLine: (count: number) => `dropped ${count}\n` };
@@ -53,7 +53,7 @@ test('while it may block, a line is in the file at once', async () => {
 test('a process that crashes writes its last lines to a file and to a pipe', () => {
   const path = join(tempDir('log'), 'file');
   const program = `
-    import { JsonLog } from ${JSON.stringify(new URL('./json-log.js', import.meta.url))};
+    import { JsonLog } from ${JSON.stringify(new URL('./json-log.ts', import.meta.url))};
     const log = new JsonLog({ level: 'info', format: 'json', outputs: ['stdout', process.argv[1]] });
     for (let i = 0; i < 3; i++) log.log('info', 'line', { i, text: 'x'.repeat(200_000) });
     throw new Error('a bug');`;

@@ -4,8 +4,8 @@
  */
 import { write, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LogDestination } from './log-destination.js';
-import { type PoolUse, threadPool } from './thread-pool.js';
+import type { LogDestination } from './log-destination.ts';
+import { type PoolUse, threadPool } from './thread-pool.ts';
 
 /** A pipe takes this much whole or not at all, so lines do not mix with those of another writer. */
 const PIPE_BATCH_BYTES = 4096;

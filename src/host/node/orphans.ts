@@ -1,5 +1,5 @@
 /** Makes this process the parent of its descendants whose own parents have exited, so that it can still find them. */
-import { loadPackage } from './runtime/load-package.js';
+import { loadPackage } from './runtime/load-package.ts';
 
 const PR_SET_CHILD_SUBREAPER = 36;
 const WNOHANG = 1;

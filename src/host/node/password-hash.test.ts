@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { bcryptHasher, remembering, Turns } from './password-hash.js';
+import { bcryptHasher, remembering, Turns } from './password-hash.ts';
 
 test('a password matches its hash and no other', async () => {
   const hasher = bcryptHasher(4);

@@ -5,10 +5,10 @@
 
 import { createHmac, randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
-import type { PasswordHasher } from '../../base/platform/index.js';
-import { encodeLossless } from '../../base/stdx/index.js';
-import { loadPackage } from './runtime/load-package.js';
-import { threadPool } from './thread-pool.js';
+import type { PasswordHasher } from '../../base/platform/index.ts';
+import { encodeLossless } from '../../base/stdx/index.ts';
+import { loadPackage } from './runtime/load-package.ts';
+import { threadPool } from './thread-pool.ts';
 
 const { compare, hash } = loadPackage<typeof import('bcrypt')>('bcrypt');
 

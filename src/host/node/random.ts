@@ -1,4 +1,4 @@
-import type { Random } from '../../base/platform/index.js';
+import type { Random } from '../../base/platform/index.ts';
 
 /** Web Crypto's limit for one call. */
 const PIECE_BYTES_MAX = 65_536;

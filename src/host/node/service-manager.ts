@@ -3,7 +3,7 @@
  * a Unix datagram from this process. Node.js supports only UDP datagrams, so the C library sends it.
  */
 import { constants } from 'node:os';
-import type { LogSink } from '../../base/platform/index.js';
+import type { LogSink } from '../../base/platform/index.ts';
 
 const AF_UNIX = 1;
 const SOCK_DGRAM = 2;

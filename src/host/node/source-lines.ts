@@ -8,7 +8,7 @@ export interface SourceLine {
   readonly line: number;
 }
 
-/** scripts/line-tables.mjs describes the format. The server's largest table takes 0.3 MiB. */
+/** scripts/line-tables.ts describes the format. The server's largest table takes 0.3 MiB. */
 interface LineTable {
   readonly files: readonly string[];
   readonly rows: Buffer;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { type PoolUse, ThreadPool } from './thread-pool.js';
+import { type PoolUse, ThreadPool } from './thread-pool.ts';
 
 function open(threads: number) {
   const pool = new ThreadPool(threads);

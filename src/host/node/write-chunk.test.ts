@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { SocketWriter } from './net/socket-writer.js';
-import { writeChunk } from './write-chunk.js';
+import { SocketWriter } from './net/socket-writer.ts';
+import { writeChunk } from './write-chunk.ts';
 
 test('chunks that wait for a slow reader do not change when later ones are written', async (t) => {
   const server = createServer().listen(0, '127.0.0.1');

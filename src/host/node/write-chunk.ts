@@ -1,5 +1,5 @@
 /** Chunks of a body by HTTP/1.1 (RFC 9112, section 7.1), written to the socket itself: one write each. */
-import type { SocketWriter } from './net/socket-writer.js';
+import type { SocketWriter } from './net/socket-writer.ts';
 
 /** Longer ones are not copied together: the system gathers their pieces. */
 const JOINED_BYTES_MAX = 16_384;

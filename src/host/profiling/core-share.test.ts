@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { coreShare } from './core-share.js';
+import { coreShare } from './core-share.ts';
 
 const shareWith = (groups: string, files: Record<string, string>): number =>
   coreShare((path) =>

@@ -1,5 +1,5 @@
 /** The CPU limit of this process. */
-import { type ControlGroup, controlGroups, readSystemFile } from '../node/runtime/control-groups.js';
+import { type ControlGroup, controlGroups, readSystemFile } from '../node/runtime/control-groups.ts';
 
 function quotaOf({ version, read }: ControlGroup): string {
   return version === 2 ? read('cpu.max') : `${read('cpu.cfs_quota_us')} ${read('cpu.cfs_period_us')}`;

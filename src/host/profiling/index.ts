@@ -5,4 +5,4 @@
  * converts their output.
  */
 
-export { Profiling, type ProfilingOptions } from './profiling.js';
+export { Profiling, type ProfilingOptions } from './profiling.ts';

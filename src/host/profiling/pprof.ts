@@ -10,7 +10,7 @@ import {
   StringTable,
   ValueType,
 } from 'pprof-format';
-import { sourceLineOf } from '../node/source-lines.js';
+import { sourceLineOf } from '../node/source-lines.ts';
 
 type Kind = readonly [type: string, unit: string];
 
@@ -18,7 +18,7 @@ type Kind = readonly [type: string, unit: string];
 function nameOf({ functionName }: Runtime.CallFrame, file: string, line: number): string {
   if (file === '') return functionName || '(native)';
   const module = file
-    .replace(/^(.*\/)?node_modules\/|^src\/|^.*\/dist\/(src\/)?/, '')
+    .replace(/^(.*\/)?node_modules\/|^(.*\/)?src\/|^.*\/dist\//, '')
     .replace(/\.[cm]?[jt]s$/, '');
   return `${module}.${functionName || `func${line}`}`;
 }

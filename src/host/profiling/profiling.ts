@@ -1,10 +1,10 @@
 /** The endpoints below `/debug/pprof/`, with the paths and parameters of Go's. */
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import type { HttpRequest, HttpResponse } from '../../base/platform/index.js';
-import { type Endpoint, TEXT_HEADERS } from '../../member/api/index.js';
-import { cpuProfileBytes, heapProfileBytes } from './pprof.js';
-import { CPU_PERIOD_MICROSECONDS, HEAP_PERIOD_BYTES, V8Profilers } from './v8-profilers.js';
+import type { HttpRequest, HttpResponse } from '../../base/platform/index.ts';
+import { type Endpoint, TEXT_HEADERS } from '../../member/api/index.ts';
+import { cpuProfileBytes, heapProfileBytes } from './pprof.ts';
+import { CPU_PERIOD_MICROSECONDS, HEAP_PERIOD_BYTES, V8Profilers } from './v8-profilers.ts';
 
 export interface ProfilingOptions {
   /** A profile that is expected to pause the process for longer is refused. */

@@ -1,7 +1,7 @@
 /** V8's sampling profilers, through a session within the process. No debugger port is opened. */
 import { type HeapProfiler, type Profiler, Session } from 'node:inspector';
 import { getHeapStatistics } from 'node:v8';
-import { coreShare } from './core-share.js';
+import { coreShare } from './core-share.ts';
 
 /** Go's rates. */
 export const CPU_PERIOD_MICROSECONDS = 10_000;

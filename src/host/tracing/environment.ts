@@ -3,9 +3,9 @@
  */
 import { readFileSync } from 'node:fs';
 import { type ChannelCredentials, credentials, Metadata } from '@grpc/grpc-js';
-import type { LogSink } from '../../base/platform/index.js';
-import { routeTo } from '../node/net/proxy-route.js';
-import { allowingAddresses } from './server-name.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import { routeTo } from '../node/net/proxy-route.ts';
+import { allowingAddresses } from './server-name.ts';
 
 const TIMEOUT_MS = 10_000;
 

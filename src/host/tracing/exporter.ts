@@ -7,15 +7,15 @@ import { Client, compressionAlgorithms, status } from '@grpc/grpc-js';
 import { ExportResultCode } from '@opentelemetry/core';
 import { ProtobufTraceSerializer } from '@opentelemetry/otlp-transformer';
 import type { SpanExporter } from '@opentelemetry/sdk-trace';
-import type { LogSink } from '../../base/platform/index.js';
-import { withoutPassword } from '../../base/stdx/index.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import { withoutPassword } from '../../base/stdx/index.ts';
 import {
   collectorCredentials,
   collectorHeaders,
   exportTimeoutMs,
   usesGzip,
   withProxyFor,
-} from './environment.js';
+} from './environment.ts';
 
 const EXPORT = '/opentelemetry.proto.collector.trace.v1.TraceService/Export';
 

@@ -6,4 +6,4 @@
  * `environment.ts` reads OpenTelemetry's environment variables.
  */
 
-export { openTracing, type Tracing, type TracingOptions } from './tracing.js';
+export { openTracing, type Tracing, type TracingOptions } from './tracing.ts';

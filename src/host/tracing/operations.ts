@@ -1,7 +1,7 @@
 /** The spans that etcd 3.7 creates for its unary operations, with its names and attributes. Values are never among them. */
 
-import { EMPTY_BYTES, MalformedError } from '../../base/stdx/index.js';
-import type { SpanAttributes } from '../../rpc/transport/index.js';
+import { EMPTY_BYTES, MalformedError } from '../../base/stdx/index.ts';
+import type { SpanAttributes } from '../../rpc/transport/index.ts';
 import {
   CompactionRequest,
   DeleteRangeRequest,
@@ -11,8 +11,8 @@ import {
   PutRequest,
   RangeRequest,
   type RequestOp,
-} from '../../rpc/wire/index.js';
-import { isReadOnlyTxn } from '../../store/state-machine/index.js';
+} from '../../rpc/wire/index.ts';
+import { isReadOnlyTxn } from '../../store/state-machine/index.ts';
 
 export interface Operation {
   readonly name: string;

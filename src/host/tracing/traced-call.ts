@@ -10,17 +10,17 @@ import {
   type Tracer,
   trace,
 } from '@opentelemetry/api';
-import type { Clock } from '../../base/platform/index.js';
-import { decodeUtf8, Status, statusName } from '../../base/stdx/index.js';
+import type { Clock } from '../../base/platform/index.ts';
+import { decodeUtf8, Status, statusName } from '../../base/stdx/index.ts';
 import {
   type BreakdownMember,
   type Interval,
   intervalsOf,
   marksOf,
   totalsOf,
-} from '../../member/api/index.js';
-import type { CallTrace, ServerCall, SpanAttributes, TimedCall } from '../../rpc/transport/index.js';
-import type { Operation } from './operations.js';
+} from '../../member/api/index.ts';
+import type { CallTrace, ServerCall, SpanAttributes, TimedCall } from '../../rpc/transport/index.ts';
+import type { Operation } from './operations.ts';
 
 export interface TraceParts {
   readonly member: BreakdownMember;

@@ -8,13 +8,13 @@ import {
   type SpanExporter,
   TracerProvider,
 } from '@opentelemetry/sdk-trace';
-import type { Clock, LogSink, Random } from '../../base/platform/index.js';
-import type { BreakdownMember } from '../../member/api/index.js';
-import type { MethodHandler, ServerCall, ServiceTable } from '../../rpc/transport/index.js';
-import { resourceAttributes } from './environment.js';
-import { openExporter } from './exporter.js';
-import { operationOf } from './operations.js';
-import { ATTRIBUTE_LENGTH_MAX, TracedCall, type TraceParts } from './traced-call.js';
+import type { Clock, LogSink, Random } from '../../base/platform/index.ts';
+import type { BreakdownMember } from '../../member/api/index.ts';
+import type { MethodHandler, ServerCall, ServiceTable } from '../../rpc/transport/index.ts';
+import { resourceAttributes } from './environment.ts';
+import { openExporter } from './exporter.ts';
+import { operationOf } from './operations.ts';
+import { ATTRIBUTE_LENGTH_MAX, TracedCall, type TraceParts } from './traced-call.ts';
 
 export interface TracingOptions {
   readonly address: string;

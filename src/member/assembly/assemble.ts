@@ -2,12 +2,12 @@
  * Builds a member with its services and background tasks. The server, the simulator, `quoin/testing` and the Raft Lab all call
  * this, and differ only in their ports, settings and limits.
  */
-import { Refusals } from '../../base/platform/index.js';
-import { ByteWriter, must } from '../../base/stdx/index.js';
-import { NOBODY } from '../../raft/index.js';
-import type { ServiceTable } from '../../rpc/transport/index.js';
-import { API_VERSION } from '../../rpc/wire/index.js';
-import { type ReplaceableBackend, WatchableStore } from '../../store/mvcc/index.js';
+import { Refusals } from '../../base/platform/index.ts';
+import { ByteWriter, must } from '../../base/stdx/index.ts';
+import { NOBODY } from '../../raft/index.ts';
+import type { ServiceTable } from '../../rpc/transport/index.ts';
+import { API_VERSION } from '../../rpc/wire/index.ts';
+import { type ReplaceableBackend, WatchableStore } from '../../store/mvcc/index.ts';
 import {
   type ApiContext,
   endCallsWhenTurningAway,
@@ -15,8 +15,8 @@ import {
   Traffic,
   turningAway,
   WatchTimes,
-} from '../api/index.js';
-import { type Bootstrapped, bootstrapMember, PresenceFile } from '../lifecycle/index.js';
+} from '../api/index.ts';
+import { type Bootstrapped, bootstrapMember, PresenceFile } from '../lifecycle/index.ts';
 import {
   BackgroundWork,
   Logins,
@@ -28,12 +28,12 @@ import {
   Presence,
   requestTimeoutFor,
   whenHung,
-} from '../server/index.js';
-import { keepIndexImage, startTasks, type TaskParts } from './background-tasks.js';
-import type { AssemblyPorts, MemberLimits, MemberSettings } from './inputs.js';
-import { openStore } from './open-store.js';
-import { servicesOf } from './services.js';
-import { startPatiently } from './start-patiently.js';
+} from '../server/index.ts';
+import { keepIndexImage, startTasks, type TaskParts } from './background-tasks.ts';
+import type { AssemblyPorts, MemberLimits, MemberSettings } from './inputs.ts';
+import { openStore } from './open-store.ts';
+import { servicesOf } from './services.ts';
+import { startPatiently } from './start-patiently.ts';
 
 /** The initial size of the response buffer, which grows as needed. */
 const SCRATCH_BYTES = 64 * 1024;

@@ -6,5 +6,5 @@
  * the database, `services.ts` lists the services, and `background-tasks.ts` starts the tasks.
  */
 
-export { type AssembledMember, assembleMember } from './assemble.js';
-export type { AssemblyPorts, BackendHooks, MemberLimits, MemberSettings } from './inputs.js';
+export { type AssembledMember, assembleMember } from './assemble.ts';
+export type { AssemblyPorts, BackendHooks, MemberLimits, MemberSettings } from './inputs.ts';

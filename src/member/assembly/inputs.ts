@@ -1,11 +1,11 @@
 /** What a member is assembled from. An optional port or limit that is absent leaves out the part that needs it. */
-import type { Memory } from '../../base/memory/index.js';
-import type { HttpClient, Refusals, TemporaryFiles } from '../../base/platform/index.js';
-import type { DamageError } from '../../base/stdx/index.js';
-import type { ReplaceableBackend } from '../../store/mvcc/index.js';
-import type { IndexImageFile } from '../../store/storage/index.js';
-import type { Digest, RateLimits } from '../api/index.js';
-import type { BootstrapOptions, BootstrapPorts, Closing, NetworkIdentity } from '../lifecycle/index.js';
+import type { Memory } from '../../base/memory/index.ts';
+import type { HttpClient, Refusals, TemporaryFiles } from '../../base/platform/index.ts';
+import type { DamageError } from '../../base/stdx/index.ts';
+import type { ReplaceableBackend } from '../../store/mvcc/index.ts';
+import type { IndexImageFile } from '../../store/storage/index.ts';
+import type { Digest, RateLimits } from '../api/index.ts';
+import type { BootstrapOptions, BootstrapPorts, Closing, NetworkIdentity } from '../lifecycle/index.ts';
 import type {
   AutoCompaction,
   AutomaticActions,
@@ -13,7 +13,7 @@ import type {
   Logins,
   MemoryHolder,
   PeerNetwork,
-} from '../server/index.js';
+} from '../server/index.ts';
 
 export interface MemberSettings extends BootstrapOptions {
   /** Where the backend is kept, for the log. */

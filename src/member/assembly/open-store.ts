@@ -1,17 +1,17 @@
 /** Opens a starting member's backend, and builds its store from it. */
 
-import { type MemoryPlan, memoryPlan } from '../../base/memory/index.js';
+import { type MemoryPlan, memoryPlan } from '../../base/memory/index.ts';
 import {
   DiskError,
   databaseSizeFields,
   defragmentationFields,
   durationText,
   type LogSink,
-} from '../../base/platform/index.js';
-import { MalformedError } from '../../base/stdx/index.js';
-import { type Backend, type ReplaceableBackend, Store, type StoreBuilder } from '../../store/mvcc/index.js';
-import { memoryFields, type PeerNetwork } from '../server/index.js';
-import type { AssemblyPorts, BackendHooks, MemberLimits, MemberSettings } from './inputs.js';
+} from '../../base/platform/index.ts';
+import { MalformedError } from '../../base/stdx/index.ts';
+import { type Backend, type ReplaceableBackend, Store, type StoreBuilder } from '../../store/mvcc/index.ts';
+import { memoryFields, type PeerNetwork } from '../server/index.ts';
+import type { AssemblyPorts, BackendHooks, MemberLimits, MemberSettings } from './inputs.ts';
 
 type Ports<B extends ReplaceableBackend = ReplaceableBackend> = Pick<
   AssemblyPorts<B, PeerNetwork>,

@@ -1,7 +1,7 @@
 /** etcd's gRPC services on one member. */
-import type { Random } from '../../base/platform/index.js';
-import type { ServiceTable } from '../../rpc/transport/index.js';
-import type { ReplaceableBackend, WatchableStore } from '../../store/mvcc/index.js';
+import type { Random } from '../../base/platform/index.ts';
+import type { ServiceTable } from '../../rpc/transport/index.ts';
+import type { ReplaceableBackend, WatchableStore } from '../../store/mvcc/index.ts';
 import {
   type ApiContext,
   authService,
@@ -17,8 +17,8 @@ import {
   snapshotService,
   type WatchTimes,
   watchService,
-} from '../api/index.js';
-import type { MemberSettings } from './inputs.js';
+} from '../api/index.ts';
+import type { MemberSettings } from './inputs.ts';
 
 export interface ServiceParts {
   readonly context: ApiContext;

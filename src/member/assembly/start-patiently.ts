@@ -1,8 +1,8 @@
 /** Periodically logs that the member is not ready. A start waits for a quorum, however long that takes. */
 
-import { durationText, type LogSink, type Timer } from '../../base/platform/index.js';
-import type { Closing } from '../lifecycle/index.js';
-import { type Member, OLD_PROTOCOL_REMEDY } from '../server/index.js';
+import { durationText, type LogSink, type Timer } from '../../base/platform/index.ts';
+import type { Closing } from '../lifecycle/index.ts';
+import { type Member, OLD_PROTOCOL_REMEDY } from '../server/index.ts';
 
 const WAITS_FOR_SWITCH =
   'the log has the format of Quoin 0.1, so this member serves only after the cluster has switched to the current one';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeUtf8 } from '../../base/stdx/index.js';
+import { encodeUtf8 } from '../../base/stdx/index.ts';
 import {
   Compare,
   CompareTarget,
@@ -8,8 +8,8 @@ import {
   RangeRequest,
   RequestOp,
   TxnRequest,
-} from '../../rpc/wire/index.js';
-import { Coverage } from './accesses.js';
+} from '../../rpc/wire/index.ts';
+import { Coverage } from './accesses.ts';
 
 function guardedPut(compared: string, put: string, read: string | undefined, lease = 0n): TxnRequest {
   const requestRange = RangeRequest.create({ key: encodeUtf8(read ?? '') });

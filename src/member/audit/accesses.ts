@@ -1,14 +1,14 @@
 /** The keys and ranges that a request names. They are turned into text at once, so that a waiting call keeps no request alive. */
-import { compareBytes, EMPTY_BYTES, equalBytes } from '../../base/stdx/index.js';
+import { compareBytes, EMPTY_BYTES, equalBytes } from '../../base/stdx/index.ts';
 import {
   type DeleteRangeRequest,
   GuardedPutView,
   type PutRequest,
   type RequestOp,
   type TxnRequest,
-} from '../../rpc/wire/index.js';
-import { bytesField, idField } from './fields.js';
-import type { ResponseReader } from './response-reader.js';
+} from '../../rpc/wire/index.ts';
+import { bytesField, idField } from './fields.ts';
+import type { ResponseReader } from './response-reader.ts';
 
 export interface Access {
   /** A JSON object. */

@@ -1,10 +1,10 @@
 /** Numbers the lines of the audit log, and passes them on in batches. It outlives each opening of the member. */
-import type { Clock, Timer } from '../../base/platform/index.js';
-import { Coverage } from './accesses.js';
-import { Denials } from './denials.js';
-import { textField } from './fields.js';
-import { CHUNK_LENGTH, FLUSH_MS, PENDING_LENGTH_MAX } from './limits.js';
-import type { Outcome } from './outcome.js';
+import type { Clock, Timer } from '../../base/platform/index.ts';
+import { Coverage } from './accesses.ts';
+import { Denials } from './denials.ts';
+import { textField } from './fields.ts';
+import { CHUNK_LENGTH, FLUSH_MS, PENDING_LENGTH_MAX } from './limits.ts';
+import type { Outcome } from './outcome.ts';
 
 export interface AuditLogParts {
   /** The member's name. */

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fakePieceFile } from '../../../tests/support/fixtures/api/fake-temporary-files.js';
-import { FakeCall } from '../../../tests/support/fixtures/api/service-fixture.js';
-import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
-import { EMPTY_BYTES, encodeUtf8 } from '../../base/stdx/index.js';
-import { INSPECTION_METHODS } from '../../clients/client/index.js';
-import type { MethodHandler, ServerCall, StreamCall } from '../../rpc/transport/index.js';
-import * as wire from '../../rpc/wire/index.js';
-import { AuditLog } from './audit-log.js';
-import { audited } from './audited-services.js';
-import { DENIAL_PERIOD_MS, DENIALS_PER_HOST_MAX } from './limits.js';
-import { RULES } from './rules.js';
+import { fakePieceFile } from '../../../tests/support/fixtures/api/fake-temporary-files.ts';
+import { FakeCall } from '../../../tests/support/fixtures/api/service-fixture.ts';
+import { ManualClock } from '../../../tests/support/fixtures/manual-clock.ts';
+import { EMPTY_BYTES, encodeUtf8 } from '../../base/stdx/index.ts';
+import { INSPECTION_METHODS } from '../../clients/client/index.ts';
+import type { MethodHandler, ServerCall, StreamCall } from '../../rpc/transport/index.ts';
+import * as wire from '../../rpc/wire/index.ts';
+import { AuditLog } from './audit-log.ts';
+import { audited } from './audited-services.ts';
+import { DENIAL_PERIOD_MS, DENIALS_PER_HOST_MAX } from './limits.ts';
+import { RULES } from './rules.ts';
 
 const { Reason } = wire;
 const bytes = encodeUtf8;

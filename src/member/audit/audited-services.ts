@@ -1,15 +1,15 @@
 /** Puts the audit log in front of a table of services, which every way in for clients uses. */
-import { assert, decodeUtf8, MalformedError } from '../../base/stdx/index.js';
-import { type MethodHandler, type ServerCall, type ServiceTable, Status } from '../../rpc/transport/index.js';
-import { Reason } from '../../rpc/wire/index.js';
-import { type Access, addTaken, hasWrite, keysField } from './accesses.js';
-import type { AuditLog, Caller } from './audit-log.js';
-import { idField, textField } from './fields.js';
-import { KEYS_LENGTH_MAX, REFUSED_KEYS_LENGTH_MAX } from './limits.js';
-import { type CallObserver, ObservedCall, rethrow } from './observed-call.js';
-import { isDenial, isRejection, type Outcome } from './outcome.js';
-import type { ResponseReader } from './response-reader.js';
-import { RULES, type Rule, type RuleContext, type Subject } from './rules.js';
+import { assert, decodeUtf8, MalformedError } from '../../base/stdx/index.ts';
+import { type MethodHandler, type ServerCall, type ServiceTable, Status } from '../../rpc/transport/index.ts';
+import { Reason } from '../../rpc/wire/index.ts';
+import { type Access, addTaken, hasWrite, keysField } from './accesses.ts';
+import type { AuditLog, Caller } from './audit-log.ts';
+import { idField, textField } from './fields.ts';
+import { KEYS_LENGTH_MAX, REFUSED_KEYS_LENGTH_MAX } from './limits.ts';
+import { type CallObserver, ObservedCall, rethrow } from './observed-call.ts';
+import { isDenial, isRejection, type Outcome } from './outcome.ts';
+import type { ResponseReader } from './response-reader.ts';
+import { RULES, type Rule, type RuleContext, type Subject } from './rules.ts';
 
 export interface AuditedMember {
   /** Returns undefined while authentication is off, or if the caller is not known without waiting. */

@@ -1,7 +1,7 @@
 /** Summarizes a flood of denials or anonymous failures, so that it displaces neither other lines nor the denials of other hosts. */
-import type { Clock, Timer } from '../../base/platform/index.js';
-import { textField } from './fields.js';
-import { DENIAL_PERIOD_MS, DENIALS_MAX, DENIALS_PER_HOST_MAX, SUMMARIES_MAX } from './limits.js';
+import type { Clock, Timer } from '../../base/platform/index.ts';
+import { textField } from './fields.ts';
+import { DENIAL_PERIOD_MS, DENIALS_MAX, DENIALS_PER_HOST_MAX, SUMMARIES_MAX } from './limits.ts';
 
 export class Denials {
   readonly #clock: Clock;

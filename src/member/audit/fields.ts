@@ -1,6 +1,6 @@
 /** Writes the fields of a line as JSON. Each begins with a comma. */
-import { decodeLossless } from '../../base/stdx/index.js';
-import { TEXT_BYTES_MAX } from './limits.js';
+import { decodeLossless } from '../../base/stdx/index.ts';
+import { TEXT_BYTES_MAX } from './limits.ts';
 
 const PLAIN = /^[ !#-[\]-~]*$/;
 /** JSON allows these, but some readers end a line at them, and terminals obey them. */

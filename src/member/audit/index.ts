@@ -6,5 +6,5 @@
  * RPC, and `audit-log.ts` numbers the lines and writes them in batches.
  */
 
-export { AuditLog, type AuditLogParts } from './audit-log.js';
-export { type AuditedMember, audited } from './audited-services.js';
+export { AuditLog, type AuditLogParts } from './audit-log.ts';
+export { type AuditedMember, audited } from './audited-services.ts';

@@ -1,8 +1,8 @@
 /** A call that shows an observer what its handler receives and responds, and otherwise behaves as the call that it wraps. */
-import type { Phase } from '../../base/platform/index.js';
-import type { Piece } from '../../base/stdx/index.js';
-import { type ServerCall, Status, type StreamCall } from '../../rpc/transport/index.js';
-import { ResponseReader } from './response-reader.js';
+import type { Phase } from '../../base/platform/index.ts';
+import type { Piece } from '../../base/stdx/index.ts';
+import { type ServerCall, Status, type StreamCall } from '../../rpc/transport/index.ts';
+import { ResponseReader } from './response-reader.ts';
 
 export interface CallObserver {
   /** False while responses are of no interest, which saves reading them. */

@@ -1,6 +1,6 @@
 /** What an error says about a call. A change counts as failed only if the error proves that it was not made and never will be. */
-import { Status } from '../../rpc/transport/index.js';
-import { Reason } from '../../rpc/wire/index.js';
+import { Status } from '../../rpc/transport/index.ts';
+import { Reason } from '../../rpc/wire/index.ts';
 
 export type Outcome = 'ok' | 'denied' | 'failed' | 'unknown';
 

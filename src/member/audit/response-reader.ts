@@ -1,5 +1,5 @@
 /** Finds single fields in an encoded response, which may be long and partly in a file, without decoding or copying the rest. */
-import { lengthOfPieces, type Piece } from '../../base/stdx/index.js';
+import { lengthOfPieces, type Piece } from '../../base/stdx/index.ts';
 
 const WIRE_VARINT = 0;
 const FIELD_HEADER = 1;

@@ -1,10 +1,10 @@
 /** What is recorded of each RPC. A rule names fields one by one, so that no value, password, hash or token gets into a line. */
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
-import { Status } from '../../rpc/transport/index.js';
-import * as wire from '../../rpc/wire/index.js';
-import { type Access, type Branches, type Coverage, deleteOf, putOf, writeOf } from './accesses.js';
-import { bytesField, idField, textField } from './fields.js';
-import type { ResponseReader } from './response-reader.js';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
+import { Status } from '../../rpc/transport/index.ts';
+import * as wire from '../../rpc/wire/index.ts';
+import { type Access, type Branches, type Coverage, deleteOf, putOf, writeOf } from './accesses.ts';
+import { bytesField, idField, textField } from './fields.ts';
+import type { ResponseReader } from './response-reader.ts';
 
 /** What a request is about. */
 export interface Subject {

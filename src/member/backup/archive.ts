@@ -12,8 +12,8 @@ import {
   giveBlockBack,
   MalformedError,
   takeBlockFor,
-} from '../../base/stdx/index.js';
-import { ArchiveDamageError, BackupError, ColdObjectError, RefusedError } from './errors.js';
+} from '../../base/stdx/index.ts';
+import { ArchiveDamageError, BackupError, ColdObjectError, RefusedError } from './errors.ts';
 import {
   type BaseName,
   type Gap,
@@ -28,12 +28,12 @@ import {
   TIMELINE_ID,
   TIMELINES,
   writeOnceFlagName,
-} from './format/names.js';
-import { jumpPrefix, type NotedJump, notesFolder, parseJump } from './format/notes.js';
-import { type BaseManifest, FORMAT_VERSION, type Head, type Timeline } from './format/records.js';
-import { type Block, decodeSegment } from './format/segment.js';
-import type { Envelope, LinkCipher, ObjectStore, Sha256 } from './ports.js';
-import { prefetched } from './read/prefetch.js';
+} from './format/names.ts';
+import { jumpPrefix, type NotedJump, notesFolder, parseJump } from './format/notes.ts';
+import { type BaseManifest, FORMAT_VERSION, type Head, type Timeline } from './format/records.ts';
+import { type Block, decodeSegment } from './format/segment.ts';
+import type { Envelope, LinkCipher, ObjectStore, Sha256 } from './ports.ts';
+import { prefetched } from './read/prefetch.ts';
 
 export class Archive {
   readonly store: ObjectStore;

@@ -8,17 +8,17 @@
  * the standby (`read/follower.ts`). The storage itself is a port, declared in `ports.ts`.
  */
 
-export { Archive, orCold } from './archive.js';
+export { Archive, orCold } from './archive.ts';
 export {
   ArchiveDamageError,
   BackupError,
   ColdObjectError,
   RefusedError,
   type RestoreFault,
-} from './errors.js';
-export type { Point } from './format/names.js';
-export type { Timeline } from './format/records.js';
-export { END_TOLERANCE_MS, REVISION_STEP } from './limits.js';
+} from './errors.ts';
+export type { Point } from './format/names.ts';
+export type { Timeline } from './format/records.ts';
+export { END_TOLERANCE_MS, REVISION_STEP } from './limits.ts';
 export type {
   Envelope,
   LinkCipher,
@@ -27,15 +27,15 @@ export type {
   ScratchFile,
   StoredObject,
   Workspace,
-} from './ports.js';
-export { choose, hasHadTime, isRecent, named, originText, type Target } from './read/choice.js';
-export { type Followed, Follower } from './read/follower.js';
-export { comesAfter, currentOf, isForked, relativesOf, replaces } from './read/forks.js';
-export { type ArchivedChange, archivedHistory, keysOf } from './read/key-history.js';
-export { chooseOrigin, type Origin, readOwnArchive, tokenFor } from './read/origin.js';
-export { locate, type ReplayParts, replayTo } from './read/replay.js';
-export { Replica } from './read/replica.js';
-export { sizeOf } from './read/size.js';
+} from './ports.ts';
+export { choose, hasHadTime, isRecent, named, originText, type Target } from './read/choice.ts';
+export { type Followed, Follower } from './read/follower.ts';
+export { comesAfter, currentOf, isForked, relativesOf, replaces } from './read/forks.ts';
+export { type ArchivedChange, archivedHistory, keysOf } from './read/key-history.ts';
+export { chooseOrigin, type Origin, readOwnArchive, tokenFor } from './read/origin.ts';
+export { locate, type ReplayParts, replayTo } from './read/replay.ts';
+export { Replica } from './read/replica.ts';
+export { sizeOf } from './read/size.ts';
 export {
   pointText,
   restoredRevision,
@@ -45,11 +45,11 @@ export {
   spanText,
   summarize,
   summarizeAll,
-} from './read/summary.js';
-export { lostTimelines, type Verified, verifyTimeline } from './read/verify.js';
-export type { Lineage, LocalState, Progress } from './write/local-state.js';
-export { endTimeline, pruneTimeline } from './write/prune.js';
-export type { BackupSettings, BackupStatus, Skipped } from './write/settings.js';
-export { Source } from './write/source.js';
-export type { UploadReport } from './write/tail.js';
-export { Uploader } from './write/uploader.js';
+} from './read/summary.ts';
+export { lostTimelines, type Verified, verifyTimeline } from './read/verify.ts';
+export type { Lineage, LocalState, Progress } from './write/local-state.ts';
+export { endTimeline, pruneTimeline } from './write/prune.ts';
+export type { BackupSettings, BackupStatus, Skipped } from './write/settings.ts';
+export { Source } from './write/source.ts';
+export type { UploadReport } from './write/tail.ts';
+export { Uploader } from './write/uploader.ts';

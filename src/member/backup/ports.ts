@@ -1,6 +1,6 @@
 /** What backups need from the system. `node/backup` implements these ports. */
-import type { BoltSource } from '../../store/bolt/index.js';
-import type { Backend } from '../../store/mvcc/index.js';
+import type { BoltSource } from '../../store/bolt/index.ts';
+import type { Backend } from '../../store/mvcc/index.ts';
 
 export interface StoredObject {
   readonly name: string;

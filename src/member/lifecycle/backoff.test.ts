@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Backoff } from './backoff.js';
+import { Backoff } from './backoff.ts';
 
 test('the pause doubles up to its limit, and is forgotten after a quiet time', () => {
   let now = 0;

@@ -1,7 +1,7 @@
 /** Makes the pause before an automatic action grow while the action repeats. */
-import type { Clock } from '../../base/platform/index.js';
-import { assert } from '../../base/stdx/index.js';
-import { REPETITION_MS } from './limits.js';
+import type { Clock } from '../../base/platform/index.ts';
+import { assert } from '../../base/stdx/index.ts';
+import { REPETITION_MS } from './limits.ts';
 
 export class Backoff {
   readonly #clock: Pick<Clock, 'now'>;

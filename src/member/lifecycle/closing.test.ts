@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Closing } from './closing.js';
+import { Closing } from './closing.ts';
 
 test('resources are closed in reverse order, one at a time, once', async () => {
   const closing = new Closing();

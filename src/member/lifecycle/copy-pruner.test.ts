@@ -1,7 +1,7 @@
 // @ts-nocheck: the stand-ins have only the fields that the code reads.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CopyPruner } from './copy-pruner.js';
+import { CopyPruner } from './copy-pruner.ts';
 
 const MB = 1024 * 1024;
 const HOLDER = {

@@ -2,19 +2,19 @@
  * Deletes preserved data directories when their disk space is needed, but only those whose writes the cluster is known
  * to hold.
  */
-import { bytesText } from '../../base/platform/index.js';
-import { assert } from '../../base/stdx/index.js';
-import { type AutomaticActions, compareWithOutline, type LogOutline, type Member } from '../server/index.js';
-import type { Copy, CopyStore } from './copies.js';
+import { bytesText } from '../../base/platform/index.ts';
+import { assert } from '../../base/stdx/index.ts';
+import { type AutomaticActions, compareWithOutline, type LogOutline, type Member } from '../server/index.ts';
+import type { Copy, CopyStore } from './copies.ts';
 import {
   LOG_ROOM_BYTES,
   ROOM_CHECK_MS,
   ROOM_CHECKS_PER_LIST,
   SNAPSHOT_ROOM_FACTOR,
   SNAPSHOT_ROOM_FACTOR_MIN,
-} from './limits.js';
-import type { CancellableWait } from './start/cancellable-wait.js';
-import type { OwnReport } from './start/member-report.js';
+} from './limits.ts';
+import type { CancellableWait } from './start/cancellable-wait.ts';
+import type { OwnReport } from './start/member-report.ts';
 
 /** What a running member says of the data that it holds. etcd says none of it. */
 export interface Holdings {

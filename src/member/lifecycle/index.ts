@@ -12,25 +12,25 @@
  * `copies/`.
  */
 
-export type { ProposalTarget, SendProposal } from './autopilot/enrolment.js';
-export { isSilent } from './autopilot/evidence.js';
-export { JOIN_MARK_NAME, joinMarkText } from './autopilot/join-mark.js';
-export type { AutopilotSettings } from './autopilot/settings.js';
-export { Closing } from './closing.js';
-export type { Condition, Conflict } from './condition.js';
-export type { Copy, CopyNote, CopyStore } from './copies.js';
+export type { ProposalTarget, SendProposal } from './autopilot/enrolment.ts';
+export { isSilent } from './autopilot/evidence.ts';
+export { JOIN_MARK_NAME, joinMarkText } from './autopilot/join-mark.ts';
+export type { AutopilotSettings } from './autopilot/settings.ts';
+export { Closing } from './closing.ts';
+export type { Condition, Conflict } from './condition.ts';
+export type { Copy, CopyNote, CopyStore } from './copies.ts';
 export {
   INCARNATION_NAME,
   type IncarnationRecord,
   readIncarnation,
   writeIncarnation,
-} from './incarnation/incarnation-file.js';
-export type { Opening, StartPorts } from './opening.js';
-export { askPeer, askRevisionAges } from './peer-report.js';
-export type { DatabaseVolume, IdlePorts, MemberFiles, PeerClient } from './ports.js';
-export { PresenceFile } from './presence-file.js';
-export { clearDamageMark, DAMAGE_MARK_NAME, damageMarkText, readDamageMark } from './repair/damage-mark.js';
-export { lastRevision } from './repair/last-write.js';
+} from './incarnation/incarnation-file.ts';
+export type { Opening, StartPorts } from './opening.ts';
+export { askPeer, askRevisionAges } from './peer-report.ts';
+export type { DatabaseVolume, IdlePorts, MemberFiles, PeerClient } from './ports.ts';
+export { PresenceFile } from './presence-file.ts';
+export { clearDamageMark, DAMAGE_MARK_NAME, damageMarkText, readDamageMark } from './repair/damage-mark.ts';
+export { lastRevision } from './repair/last-write.ts';
 export {
   type BootstrapOptions,
   type BootstrapPorts,
@@ -38,18 +38,18 @@ export {
   bootstrapMember,
   type NetworkIdentity,
   type RaftChoices,
-} from './start/bootstrap.js';
-export { BootstrapError } from './start/bootstrap-error.js';
-export { AbandonedError, CancellableWait } from './start/cancellable-wait.js';
-export { type FirstStart, firstStart, type Waiting } from './start/first-start.js';
-export { type OwnReport, parseReport, REPORT_HEADER, tokenHash } from './start/member-report.js';
+} from './start/bootstrap.ts';
+export { BootstrapError } from './start/bootstrap-error.ts';
+export { AbandonedError, CancellableWait } from './start/cancellable-wait.ts';
+export { type FirstStart, firstStart, type Waiting } from './start/first-start.ts';
+export { type OwnReport, parseReport, REPORT_HEADER, tokenHash } from './start/member-report.ts';
 export {
   isRunning,
   PeerPoller,
   type PeerResponse,
   type PeerResponses,
   type RunningResponse,
-} from './start/peer-poller.js';
-export { raisedTerm, restoredLogStart } from './start/restored-log.js';
-export { type ServerEnd, Supervisor, type SupervisorPorts, type SupervisorSettings } from './supervisor.js';
-export { foreignLogText } from './ways-out.js';
+} from './start/peer-poller.ts';
+export { raisedTerm, restoredLogStart } from './start/restored-log.ts';
+export { type ServerEnd, Supervisor, type SupervisorPorts, type SupervisorSettings } from './supervisor.ts';
+export { foreignLogText } from './ways-out.ts';

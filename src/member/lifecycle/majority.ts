@@ -1,5 +1,5 @@
 /** Decides whether the other voters can carry on without this member. A lack of memory and a lack of disk space both ask. */
-import { quorumOf } from './start/never-ran.js';
+import { quorumOf } from './start/never-ran.ts';
 
 /** Another voter of this incarnation that serves, and has what this member lacks. */
 export interface AbleVoter {

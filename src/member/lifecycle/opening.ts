@@ -1,28 +1,28 @@
 /** One run of a member within the process: the ports for its start, and the background loops that run until it is closed. */
 
-import { DiskError } from '../../base/platform/index.js';
-import { must } from '../../base/stdx/index.js';
-import type { Member as ClusterMember } from '../../store/membership/index.js';
-import { ASK_BEFORE_NEW_MS, ContradictionError, type Member, type MemberEvents } from '../server/index.js';
-import { Autopilot } from './autopilot/autopilot.js';
-import { Enrolment } from './autopilot/enrolment.js';
-import type { FoundingParts } from './autopilot/founding.js';
-import { JoinMark } from './autopilot/join-mark.js';
-import { hasUrlIn, labelOf } from './autopilot/settings.js';
-import type { Closing } from './closing.js';
-import { seekIncarnation } from './incarnation/incarnation-seeker.js';
-import { admitOwnMembers, keepOutUnpublished } from './incarnation/old-members.js';
-import { needsRestoreGuard, RestoreGuard } from './incarnation/restore-guard.js';
-import { SnapshotGuard } from './incarnation/snapshot-guard.js';
-import type { PeerClient, Shared } from './ports.js';
-import { SpaceKeeper, type SpaceKeeperParts } from './space/space-keeper.js';
-import type { BootstrapPorts } from './start/bootstrap.js';
-import { AbandonedError, CancellableWait } from './start/cancellable-wait.js';
-import type { Waiting } from './start/first-start.js';
-import { type OwnReport, parseReport, REPORT_HEADER } from './start/member-report.js';
-import { PeerPoller, REACH_PATH, responseAt, withoutForeign } from './start/peer-poller.js';
-import { setAsideText } from './ways-out.js';
-import { ShortageMonitor, type ShortageMonitorParts } from './withdrawal/shortage-monitor.js';
+import { DiskError } from '../../base/platform/index.ts';
+import { must } from '../../base/stdx/index.ts';
+import type { Member as ClusterMember } from '../../store/membership/index.ts';
+import { ASK_BEFORE_NEW_MS, ContradictionError, type Member, type MemberEvents } from '../server/index.ts';
+import { Autopilot } from './autopilot/autopilot.ts';
+import { Enrolment } from './autopilot/enrolment.ts';
+import type { FoundingParts } from './autopilot/founding.ts';
+import { JoinMark } from './autopilot/join-mark.ts';
+import { hasUrlIn, labelOf } from './autopilot/settings.ts';
+import type { Closing } from './closing.ts';
+import { seekIncarnation } from './incarnation/incarnation-seeker.ts';
+import { admitOwnMembers, keepOutUnpublished } from './incarnation/old-members.ts';
+import { needsRestoreGuard, RestoreGuard } from './incarnation/restore-guard.ts';
+import { SnapshotGuard } from './incarnation/snapshot-guard.ts';
+import type { PeerClient, Shared } from './ports.ts';
+import { SpaceKeeper, type SpaceKeeperParts } from './space/space-keeper.ts';
+import type { BootstrapPorts } from './start/bootstrap.ts';
+import { AbandonedError, CancellableWait } from './start/cancellable-wait.ts';
+import type { Waiting } from './start/first-start.ts';
+import { type OwnReport, parseReport, REPORT_HEADER } from './start/member-report.ts';
+import { PeerPoller, REACH_PATH, responseAt, withoutForeign } from './start/peer-poller.ts';
+import { setAsideText } from './ways-out.ts';
+import { ShortageMonitor, type ShortageMonitorParts } from './withdrawal/shortage-monitor.ts';
 
 /** The member's files are another member's. It takes no part, and the message says what a person can do. */
 export class TwinError extends Error {

@@ -2,11 +2,11 @@
  * The file `member/presence`, which says when the member was last up to date. Losing it costs some clients a login, so it is
  * overwritten in place and never synced, and a file that cannot be read counts as missing.
  */
-import { type Disk, DiskError } from '../../base/platform/index.js';
-import { encodeUtf8 } from '../../base/stdx/index.js';
-import { writeAll } from '../../store/storage/index.js';
-import type { LastPresence, MemberOptions, PresenceStore } from '../server/index.js';
-import { readSmallFile } from './small-file.js';
+import { type Disk, DiskError } from '../../base/platform/index.ts';
+import { encodeUtf8 } from '../../base/stdx/index.ts';
+import { writeAll } from '../../store/storage/index.ts';
+import type { LastPresence, MemberOptions, PresenceStore } from '../server/index.ts';
+import { readSmallFile } from './small-file.ts';
 
 const FILE_NAME = 'presence';
 const TEXT = /^(\S+ \S+) (\d+) (\d+) *\n$/;

@@ -1,7 +1,7 @@
 /** Small text files in the member's directory, which are replaced as a whole. */
-import type { Disk } from '../../base/platform/index.js';
-import { decodeUtf8, encodeUtf8 } from '../../base/stdx/index.js';
-import { publishFile, writeAll } from '../../store/storage/index.js';
+import type { Disk } from '../../base/platform/index.ts';
+import { decodeUtf8, encodeUtf8 } from '../../base/stdx/index.ts';
+import { publishFile, writeAll } from '../../store/storage/index.ts';
 
 const TEXT_BYTES_MAX = 4096;
 

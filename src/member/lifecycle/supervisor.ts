@@ -3,28 +3,28 @@
  * with the cause, and opens it again. The server and the simulator both run it.
  */
 
-import { assert, DamageError, includesUrl } from '../../base/stdx/index.js';
-import { AutomaticActions, ContradictionError, WithdrawalError } from '../server/index.js';
-import { Intention } from './autopilot/intention.js';
-import { type AutopilotSettings, type MemberList, urlsOf } from './autopilot/settings.js';
-import { Backoff } from './backoff.js';
-import { Closing } from './closing.js';
-import { CopyPruner } from './copy-pruner.js';
-import { Conflicts } from './incarnation/conflicts.js';
-import { Incarnation } from './incarnation/incarnation.js';
-import { RECOVERY_PAUSE_MS_MAX, REPAIRS_IN_A_ROW_MAX, RETRY_PAUSE_MS_MAX } from './limits.js';
-import { Opening, TwinError } from './opening.js';
-import type { Environment, IdlePorts, MemberFiles, Shared } from './ports.js';
-import { Recovery } from './recovery.js';
-import { clearDamageMark, readDamageMark, writeDamageMark } from './repair/damage-mark.js';
-import { AbandonedError } from './start/cancellable-wait.js';
-import { OwnReport, tokenHash } from './start/member-report.js';
-import { choiceText } from './ways-out.js';
+import { assert, DamageError, includesUrl } from '../../base/stdx/index.ts';
+import { AutomaticActions, ContradictionError, WithdrawalError } from '../server/index.ts';
+import { Intention } from './autopilot/intention.ts';
+import { type AutopilotSettings, type MemberList, urlsOf } from './autopilot/settings.ts';
+import { Backoff } from './backoff.ts';
+import { Closing } from './closing.ts';
+import { CopyPruner } from './copy-pruner.ts';
+import { Conflicts } from './incarnation/conflicts.ts';
+import { Incarnation } from './incarnation/incarnation.ts';
+import { RECOVERY_PAUSE_MS_MAX, REPAIRS_IN_A_ROW_MAX, RETRY_PAUSE_MS_MAX } from './limits.ts';
+import { Opening, TwinError } from './opening.ts';
+import type { Environment, IdlePorts, MemberFiles, Shared } from './ports.ts';
+import { Recovery } from './recovery.ts';
+import { clearDamageMark, readDamageMark, writeDamageMark } from './repair/damage-mark.ts';
+import { AbandonedError } from './start/cancellable-wait.ts';
+import { OwnReport, tokenHash } from './start/member-report.ts';
+import { choiceText } from './ways-out.ts';
 import {
   clearWithdrawalMark,
   readWithdrawalMark,
   writeWithdrawalMark,
-} from './withdrawal/withdrawal-mark.js';
+} from './withdrawal/withdrawal-mark.ts';
 
 export interface SupervisorSettings {
   readonly name: string;

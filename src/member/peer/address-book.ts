@@ -5,9 +5,9 @@
  * itself are tried after its configured URLs.
  */
 
-import { includesUrl } from '../../base/stdx/index.js';
-import type { Peer } from '../server/index.js';
-import { GUESTS_MAX } from './limits.js';
+import { includesUrl } from '../../base/stdx/index.ts';
+import type { Peer } from '../server/index.ts';
+import { GUESTS_MAX } from './limits.ts';
 
 export class AddressBook {
   readonly #peers = new Map<bigint, readonly string[]>();

@@ -7,16 +7,16 @@
  * counters, do not depend on that protocol.
  */
 
-export { AddressBook } from './address-book.js';
-export { announcedUrls } from './etcd/admission.js';
-export { Routes } from './etcd/detour/routes.js';
-export { EtcdPeerNetwork, type EtcdPeerNetworkOptions } from './etcd/etcd-peer-network.js';
-export type { IncomingRequest, PeerResponse, PeerWriter, Respond } from './etcd/incoming-request.js';
-export { DIAL_MS } from './etcd/limits.js';
-export { OutsideClient } from './etcd/outside-client.js';
-export { RepairPeerNetwork } from './etcd/repair-peer-network.js';
-export type { ClusterView } from './etcd/request-handlers.js';
-export { NO_RESPONSE, RESPONSE_TOO_LARGE, Requests, type WholeResponse } from './etcd/requests.js';
+export { AddressBook } from './address-book.ts';
+export { announcedUrls } from './etcd/admission.ts';
+export { Routes } from './etcd/detour/routes.ts';
+export { EtcdPeerNetwork, type EtcdPeerNetworkOptions } from './etcd/etcd-peer-network.ts';
+export type { IncomingRequest, PeerResponse, PeerWriter, Respond } from './etcd/incoming-request.ts';
+export { DIAL_MS } from './etcd/limits.ts';
+export { OutsideClient } from './etcd/outside-client.ts';
+export { RepairPeerNetwork } from './etcd/repair-peer-network.ts';
+export type { ClusterView } from './etcd/request-handlers.ts';
+export { NO_RESPONSE, RESPONSE_TOO_LARGE, Requests, type WholeResponse } from './etcd/requests.ts';
 export {
   ANNOUNCED_URLS_MAX,
   CALL_RESPONSE_BYTES_MAX,
@@ -25,10 +25,10 @@ export {
   RENEWALS_PER_BATCH_MAX,
   SNAPSHOT_FINISH_MS,
   SNAPSHOT_STALL_FACTOR,
-} from './limits.js';
-export { LostPeers } from './lost-peers.js';
-export { PeerCounters, PeerCounterTable, SnapshotCounters } from './peer-counters.js';
-export { PeerLog } from './peer-log.js';
-export { readRaftMessage, writeRaftMessage } from './raft-message.js';
-export { ReconnectDelay } from './reconnect-delay.js';
-export { RenewalBatches } from './renewal-batches.js';
+} from './limits.ts';
+export { LostPeers } from './lost-peers.ts';
+export { PeerCounters, PeerCounterTable, SnapshotCounters } from './peer-counters.ts';
+export { PeerLog } from './peer-log.ts';
+export { readRaftMessage, writeRaftMessage } from './raft-message.ts';
+export { ReconnectDelay } from './reconnect-delay.ts';
+export { RenewalBatches } from './renewal-batches.ts';

@@ -1,5 +1,5 @@
 /** Collects the peers that lost a message, and reports them once per event-loop iteration. */
-import type { Clock } from '../../base/platform/index.js';
+import type { Clock } from '../../base/platform/index.ts';
 
 export class LostPeers {
   readonly #clock: Clock;

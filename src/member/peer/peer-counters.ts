@@ -1,9 +1,9 @@
 /** Traffic with each other member, counted for metrics. */
 
-import { BucketHistogram, exponentialBounds } from '../../base/stdx/index.js';
-import { NOBODY } from '../../raft/index.js';
-import { PEERS_COUNTED_MAX } from './limits.js';
-import { RoundTrips } from './round-trips.js';
+import { BucketHistogram, exponentialBounds } from '../../base/stdx/index.ts';
+import { NOBODY } from '../../raft/index.ts';
+import { PEERS_COUNTED_MAX } from './limits.ts';
+import { RoundTrips } from './round-trips.ts';
 
 /** Snapshots in one direction. */
 export class SnapshotCounters {

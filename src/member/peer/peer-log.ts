@@ -1,6 +1,6 @@
 /** Logs for the peer network. A repeated failure is logged at once and then every {@link REFUSAL_LOG_MS}. */
-import type { Clock, LogSink } from '../../base/platform/index.js';
-import { REFUSAL_LOG_MS, REFUSALS_REMEMBERED } from './limits.js';
+import type { Clock, LogSink } from '../../base/platform/index.ts';
+import { REFUSAL_LOG_MS, REFUSALS_REMEMBERED } from './limits.ts';
 
 export class PeerLog {
   readonly #clock: Clock;

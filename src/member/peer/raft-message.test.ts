@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteWriter, concatBytes, MalformedError, Prng } from '../../base/stdx/index.js';
-import type { Entry, EntryKind, Message, ProposedEntry } from '../../raft/index.js';
-import { readRaftMessage, writeRaftMessage } from './raft-message.js';
+import { ByteWriter, concatBytes, MalformedError, Prng } from '../../base/stdx/index.ts';
+import type { Entry, EntryKind, Message, ProposedEntry } from '../../raft/index.ts';
+import { readRaftMessage, writeRaftMessage } from './raft-message.ts';
 
 const SEED = Number(process.env['RAFT_MESSAGE_SEED'] ?? 1);
 

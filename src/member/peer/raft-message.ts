@@ -7,7 +7,7 @@
  * Decoded entries are views of the input.
  */
 
-import { assert, ByteReader, type ByteWriter, MalformedError, unreachable } from '../../base/stdx/index.js';
+import { assert, ByteReader, type ByteWriter, MalformedError, unreachable } from '../../base/stdx/index.ts';
 import {
   type ConfState,
   type Entry,
@@ -16,7 +16,7 @@ import {
   type MessageKind,
   type ProposedEntry,
   type Snapshot,
-} from '../../raft/index.js';
+} from '../../raft/index.ts';
 
 /** The numbers are on the wire between members of different versions: never changed, never reused. */
 const KIND_NUMBERS: Record<MessageKind, number> = {

@@ -2,8 +2,8 @@
  * Exponential backoff from {@link BACK_OFF_MS_MIN} up to a limit. Each delay is randomized between half and all of its
  * value, so that members that were disconnected together do not reconnect in lockstep.
  */
-import type { Random } from '../../base/platform/index.js';
-import { BACK_OFF_MS_MIN } from './limits.js';
+import type { Random } from '../../base/platform/index.ts';
+import { BACK_OFF_MS_MIN } from './limits.ts';
 
 export class ReconnectDelay {
   readonly #random: Random;

@@ -4,9 +4,9 @@
  * A batch never waits for the response to an earlier one, which may hang. Instead, the pause between batches grows with
  * the number in flight, so a distant or frozen leader gets larger batches and not ever more of them.
  */
-import type { Clock, Timer } from '../../base/platform/index.js';
-import { type LeaseForwarder, NOT_RENEWED } from '../server/index.js';
-import { BATCH_PAUSE_MS, BATCH_PAUSE_MS_MAX, RENEWALS_PER_BATCH_MAX } from './limits.js';
+import type { Clock, Timer } from '../../base/platform/index.ts';
+import { type LeaseForwarder, NOT_RENEWED } from '../server/index.ts';
+import { BATCH_PAUSE_MS, BATCH_PAUSE_MS_MAX, RENEWALS_PER_BATCH_MAX } from './limits.ts';
 
 type Renew = LeaseForwarder['renew'];
 

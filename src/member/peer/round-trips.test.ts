@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RoundTrips } from './round-trips.js';
+import { RoundTrips } from './round-trips.ts';
 
 /** Probes for five minutes, and returns how many samples there are, and how many are above the alert's bucket. */
 function samples(tookMs: (probe: number) => number | undefined): [all: number, slow: number] {

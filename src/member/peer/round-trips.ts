@@ -2,7 +2,7 @@
  * The round trips to one peer, as etcd reports them: a moving average of the probes, recorded at long intervals. etcd's alert
  * takes the 99th percentile of so few samples that it would otherwise fire for every late probe.
  */
-import { BucketHistogram, exponentialBounds } from '../../base/stdx/index.js';
+import { BucketHistogram, exponentialBounds } from '../../base/stdx/index.ts';
 
 /** The weight of the latest probe. These three constants are etcd's. */
 const PROBE_WEIGHT = 1 / 8;

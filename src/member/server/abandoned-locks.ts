@@ -3,8 +3,8 @@
  * Only the leader can do that safely, because it alone knows every entry that will precede the deletion.
  */
 
-import { copyOf } from '../../base/stdx/index.js';
-import { EntryKind } from '../../raft/index.js';
+import { copyOf } from '../../base/stdx/index.ts';
+import { EntryKind } from '../../raft/index.ts';
 import {
   Compare,
   CompareResult,
@@ -15,13 +15,13 @@ import {
   RequestKind,
   RequestOp,
   TxnRequest,
-} from '../../rpc/wire/index.js';
-import { rootOf } from './lease/lease-keeper.js';
-import type { MemberParts } from './member-parts.js';
-import type { PeerNetwork } from './peer-network.js';
-import type { Proposals } from './proposals.js';
-import type { EntryFormat } from './protocol.js';
-import type { ReadContinuation } from './read-barrier.js';
+} from '../../rpc/wire/index.ts';
+import { rootOf } from './lease/lease-keeper.ts';
+import type { MemberParts } from './member-parts.ts';
+import type { PeerNetwork } from './peer-network.ts';
+import type { Proposals } from './proposals.ts';
+import type { EntryFormat } from './protocol.ts';
+import type { ReadContinuation } from './read-barrier.ts';
 
 export interface AbandonedLocksParts extends Pick<MemberParts, 'node' | 'machine' | 'clock'> {
   readonly network: PeerNetwork;

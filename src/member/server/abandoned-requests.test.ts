@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Reason } from '../../rpc/wire/index.js';
-import { AbandonedRequests } from './abandoned-requests.js';
-import { CATCH_UP_MS_MAX, CATCH_UP_POLLS, HALF_CLOSE_MS, PROPOSAL_GAP_MS } from './limits.js';
+import { Reason } from '../../rpc/wire/index.ts';
+import { AbandonedRequests } from './abandoned-requests.ts';
+import { CATCH_UP_MS_MAX, CATCH_UP_POLLS, HALF_CLOSE_MS, PROPOSAL_GAP_MS } from './limits.ts';
 
 const TIMEOUT_MS = 7000;
 

@@ -6,9 +6,9 @@
  * input before it proposes again. Sockets do not say when their data arrived, so what it reads then dates from the start of
  * the pause.
  */
-import type { Clock } from '../../base/platform/index.js';
-import { Reason, type Refusal } from '../../rpc/wire/index.js';
-import type { Period } from './batch-times.js';
+import type { Clock } from '../../base/platform/index.ts';
+import { Reason, type Refusal } from '../../rpc/wire/index.ts';
+import type { Period } from './batch-times.ts';
 import {
   CATCH_UP_MS_MAX,
   CATCH_UP_MS_MIN,
@@ -17,8 +17,8 @@ import {
   LARGE_REQUEST_BYTES,
   PAUSE_MS_MIN,
   PROPOSAL_GAP_MS,
-} from './limits.js';
-import type { Requester } from './waiter.js';
+} from './limits.ts';
+import type { Requester } from './waiter.ts';
 
 export interface ClientSockets {
   /** The connections that were accepted so far. */

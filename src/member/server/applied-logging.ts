@@ -1,6 +1,6 @@
 /** Logs the changes to users, roles and alarms that this member applies, with etcd's log messages. */
-import type { LogSink } from '../../base/platform/index.js';
-import { decodeUtf8 } from '../../base/stdx/index.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import { decodeUtf8 } from '../../base/stdx/index.ts';
 import {
   type AlarmMember,
   AuthRoleAddRequest,
@@ -14,8 +14,8 @@ import {
   AuthUserRevokeRoleRequest,
   type ReplicatedRequestView,
   RequestKind,
-} from '../../rpc/wire/index.js';
-import { alarmName, type StateMachine } from '../../store/state-machine/index.js';
+} from '../../rpc/wire/index.ts';
+import { alarmName, type StateMachine } from '../../store/state-machine/index.ts';
 
 const PERMISSION_NAMES = ['READ', 'WRITE', 'READWRITE'];
 

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
-import { etcdEntries } from '../../../tests/support/fixtures/server/entry-format.js';
-import type { LogSink } from '../../base/platform/index.js';
-import { EntryKind, type RaftNode } from '../../raft/index.js';
-import { PutRequest, RequestKind } from '../../rpc/wire/index.js';
-import type { StateMachine } from '../../store/state-machine/index.js';
-import { Applier, type ApplierParts } from './applier.js';
-import { MemberCounters } from './member-counters.js';
-import type { Reconfiguration } from './membership/reconfiguration.js';
-import { Proposals } from './proposals.js';
+import { ManualClock } from '../../../tests/support/fixtures/manual-clock.ts';
+import { etcdEntries } from '../../../tests/support/fixtures/server/entry-format.ts';
+import type { LogSink } from '../../base/platform/index.ts';
+import { EntryKind, type RaftNode } from '../../raft/index.ts';
+import { PutRequest, RequestKind } from '../../rpc/wire/index.ts';
+import type { StateMachine } from '../../store/state-machine/index.ts';
+import { Applier, type ApplierParts } from './applier.ts';
+import { MemberCounters } from './member-counters.ts';
+import type { Reconfiguration } from './membership/reconfiguration.ts';
+import { Proposals } from './proposals.ts';
 
 test('a batch that takes longer than expected is counted and logged, its entries by their share', () => {
   const clock = new ManualClock();

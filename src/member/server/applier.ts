@@ -4,7 +4,7 @@
  * may be applied only once this member's log has it (docs/decisions/0023-a-stalled-disk.md), and behind one that needs a
  * record from the disk.
  */
-import { type Clock, durationText, type LogSink, SlowRequestLines } from '../../base/platform/index.js';
+import { type Clock, durationText, type LogSink, SlowRequestLines } from '../../base/platform/index.ts';
 import {
   assert,
   ByteWriter,
@@ -13,27 +13,27 @@ import {
   type Loading,
   LostPieceError,
   type Piece,
-} from '../../base/stdx/index.js';
-import { type Entry, EntryKind, type RaftNode } from '../../raft/index.js';
-import { OVERLONG_REVISION, type Refusal, ReplicatedRequestView, RequestKind } from '../../rpc/wire/index.js';
-import type { StateMachine } from '../../store/state-machine/index.js';
-import { AppliedLog } from './applied-logging.js';
-import type { BatchTimes } from './batch-times.js';
-import { ContradictionError, type MemberIncarnation } from './incarnation/member-incarnation.js';
+} from '../../base/stdx/index.ts';
+import { type Entry, EntryKind, type RaftNode } from '../../raft/index.ts';
+import { OVERLONG_REVISION, type Refusal, ReplicatedRequestView, RequestKind } from '../../rpc/wire/index.ts';
+import type { StateMachine } from '../../store/state-machine/index.ts';
+import { AppliedLog } from './applied-logging.ts';
+import type { BatchTimes } from './batch-times.ts';
+import { ContradictionError, type MemberIncarnation } from './incarnation/member-incarnation.ts';
 import {
   RESPONSE_BYTES_KEPT,
   SLICE_MS,
   SLICE_RESPONSES,
   TIMED_ENTRY_BYTES,
   WARNING_APPLY_MS_DEFAULT,
-} from './limits.js';
-import type { MemberCounters } from './member-counters.js';
-import type { MemberObserver } from './member-parts.js';
-import type { Reconfiguration } from './membership/reconfiguration.js';
-import type { PeerNetwork } from './peer-network.js';
-import type { Proposals } from './proposals.js';
-import type { EntryFormat } from './protocol.js';
-import type { Waiter } from './waiter.js';
+} from './limits.ts';
+import type { MemberCounters } from './member-counters.ts';
+import type { MemberObserver } from './member-parts.ts';
+import type { Reconfiguration } from './membership/reconfiguration.ts';
+import type { PeerNetwork } from './peer-network.ts';
+import type { Proposals } from './proposals.ts';
+import type { EntryFormat } from './protocol.ts';
+import type { Waiter } from './waiter.ts';
 
 /** gRPC's status code. */
 const INTERNAL = 13;

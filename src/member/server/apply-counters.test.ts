@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RequestKind } from '../../rpc/wire/index.js';
-import { ApplyCounters } from './apply-counters.js';
+import { RequestKind } from '../../rpc/wire/index.ts';
+import { ApplyCounters } from './apply-counters.ts';
 
 test('each entry of a batch counts with its even share', () => {
   const counters = new ApplyCounters();

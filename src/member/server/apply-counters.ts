@@ -2,8 +2,8 @@
  * Measures apply time by request kind and outcome. Reading the clock costs more than applying some entries, so a batch
  * is timed as a whole and its duration is divided evenly among its entries.
  */
-import { BucketHistogram, exponentialBounds } from '../../base/stdx/index.js';
-import type { RequestKind } from '../../rpc/wire/index.js';
+import { BucketHistogram, exponentialBounds } from '../../base/stdx/index.ts';
+import type { RequestKind } from '../../rpc/wire/index.ts';
 
 /** Every request kind is less than this. */
 const KINDS_MAX = 128;

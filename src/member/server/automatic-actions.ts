@@ -1,6 +1,6 @@
 /** The record of what a member has done without being asked: a log line, a count, and the most recent actions. */
-import type { Clock, LogSink } from '../../base/platform/index.js';
-import { RECENT_ACTIONS_MAX } from './limits.js';
+import type { Clock, LogSink } from '../../base/platform/index.ts';
+import { RECENT_ACTIONS_MAX } from './limits.ts';
 
 export interface AutomaticAction {
   /** A short name such as `promote-learner`. It is a metric label, so the set of names must be small. */

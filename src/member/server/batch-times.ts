@@ -2,11 +2,11 @@
  * Records when this member's log entries were appended, synced and committed, and when the member as a whole was held up. The
  * cost is per batch of entries. The times are related to a request only if it is slow or traced.
  */
-import type { Clock } from '../../base/platform/index.js';
-import { type Entry, EntryKind, NOBODY, type NodeId, type Update } from '../../raft/index.js';
-import { ReplicatedRequestView } from '../../rpc/wire/index.js';
-import { PERIOD_MS_MIN, PERIODS_MAX, SEARCHED_APPENDS_MAX } from './limits.js';
-import type { EntryFormat } from './protocol.js';
+import type { Clock } from '../../base/platform/index.ts';
+import { type Entry, EntryKind, NOBODY, type NodeId, type Update } from '../../raft/index.ts';
+import { ReplicatedRequestView } from '../../rpc/wire/index.ts';
+import { PERIOD_MS_MIN, PERIODS_MAX, SEARCHED_APPENDS_MAX } from './limits.ts';
+import type { EntryFormat } from './protocol.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
 

@@ -2,13 +2,13 @@
  * What a running member says about itself. The header `x-quoin-member`, `/quoin/status` and `/quoin/report` are views of this,
  * each in the form that release 0.9 reads.
  */
-import type { RaftNode } from '../../raft/index.js';
-import type { StateMachine } from '../../store/state-machine/index.js';
-import { type LogOutline, outlineOf } from './incarnation/log-outline.js';
-import { type Capacity, capacityOf, type DataSize } from './maintenance/memory-shortage.js';
-import type { MemberParts } from './member-parts.js';
-import { beginsRestored } from './membership/publication.js';
-import type { PeerNetwork } from './peer-network.js';
+import type { RaftNode } from '../../raft/index.ts';
+import type { StateMachine } from '../../store/state-machine/index.ts';
+import { type LogOutline, outlineOf } from './incarnation/log-outline.ts';
+import { type Capacity, capacityOf, type DataSize } from './maintenance/memory-shortage.ts';
+import type { MemberParts } from './member-parts.ts';
+import { beginsRestored } from './membership/publication.ts';
+import type { PeerNetwork } from './peer-network.ts';
 
 export interface MemberDescription {
   readonly id: bigint;

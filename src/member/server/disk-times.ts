@@ -1,4 +1,4 @@
-import { BucketHistogram } from '../../base/stdx/index.js';
+import { BucketHistogram } from '../../base/stdx/index.ts';
 
 const RECENT_COUNT = 5;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Refusals } from '../../base/platform/index.js';
-import { EntryKind } from '../../raft/index.js';
-import { ForwardedProposals } from './forwarded-proposals.js';
+import { Refusals } from '../../base/platform/index.ts';
+import { EntryKind } from '../../raft/index.ts';
+import { ForwardedProposals } from './forwarded-proposals.ts';
 
 const MB = 1_000_000;
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Reason } from '../../rpc/wire/index.js';
-import { type HandoverParts, Handovers } from './handover/handovers.js';
-import { Leadership } from './leadership.js';
-import { MemberCounters } from './member-counters.js';
-import { NO_NETWORK, type PeerNetwork } from './peer-network.js';
+import { Reason } from '../../rpc/wire/index.ts';
+import { type HandoverParts, Handovers } from './handover/handovers.ts';
+import { Leadership } from './leadership.ts';
+import { MemberCounters } from './member-counters.ts';
+import { NO_NETWORK, type PeerNetwork } from './peer-network.ts';
 
 class FakeNode {
   readonly id = 1n;

@@ -4,13 +4,13 @@
  * It also chooses the error for a request that timed out, as etcd does: the leader changed in the meantime, or the
  * leader is unreachable.
  */
-import { durationText, type LogSink } from '../../base/platform/index.js';
-import { NOBODY, type NodeId, type RaftNode } from '../../raft/index.js';
-import { Reason, type Refusal } from '../../rpc/wire/index.js';
-import type { Handovers } from './handover/handovers.js';
-import type { HandoverReason } from './handover/policy.js';
-import type { MemberCounters } from './member-counters.js';
-import type { PeerNetwork } from './peer-network.js';
+import { durationText, type LogSink } from '../../base/platform/index.ts';
+import { NOBODY, type NodeId, type RaftNode } from '../../raft/index.ts';
+import { Reason, type Refusal } from '../../rpc/wire/index.ts';
+import type { Handovers } from './handover/handovers.ts';
+import type { HandoverReason } from './handover/policy.ts';
+import type { MemberCounters } from './member-counters.ts';
+import type { PeerNetwork } from './peer-network.ts';
 
 export type TransferContinuation = (refusal: Refusal | undefined) => void;
 

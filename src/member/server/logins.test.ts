@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
-import type { TokenSigner } from '../../base/platform/index.js';
-import { encodeUtf8 } from '../../base/stdx/index.js';
-import { AuthenticateResponse, Reason, type RequestKind } from '../../rpc/wire/index.js';
-import { AuthStore, SIMPLE_TOKEN_BYTES } from '../../store/auth/index.js';
-import { applyAuth } from '../../store/state-machine/apply-auth.js';
-import type { LoginListener } from '../../store/state-machine/index.js';
-import { SIGNED_LOGINS_MAX } from './limits.js';
-import { Logins } from './logins.js';
-import type { Waiter } from './waiter.js';
+import { ManualClock } from '../../../tests/support/fixtures/manual-clock.ts';
+import type { TokenSigner } from '../../base/platform/index.ts';
+import { encodeUtf8 } from '../../base/stdx/index.ts';
+import { AuthenticateResponse, Reason, type RequestKind } from '../../rpc/wire/index.ts';
+import { AuthStore, SIMPLE_TOKEN_BYTES } from '../../store/auth/index.ts';
+import { applyAuth } from '../../store/state-machine/apply-auth.ts';
+import type { LoginListener } from '../../store/state-machine/index.ts';
+import { SIGNED_LOGINS_MAX } from './limits.ts';
+import { Logins } from './logins.ts';
+import type { Waiter } from './waiter.ts';
 
 /** The part of a member that logins need. Proposals are applied immediately. */
 class FakeMember {

@@ -13,17 +13,17 @@ import type {
   SignedLogin,
   Timer,
   TokenSigner,
-} from '../../base/platform/index.js';
-import { decodeLossless, decodeUtf8, encodeLossless, encodeUtf8 } from '../../base/stdx/index.js';
-import { AuthenticateResponse, Reason, type Refusal, RequestKind, TokenIssue } from '../../rpc/wire/index.js';
-import type { AuthStore, Credentials } from '../../store/auth/index.js';
-import { randomTokenPart, SIMPLE_TOKEN_BYTES, SimpleTokens, tokenIndex } from '../../store/auth/index.js';
-import type { LoginListener } from '../../store/state-machine/index.js';
-import { LOGIN_TRIES_MAX, LOGINS_WAITING_MAX, SIGNED_LOGINS_MAX, TOKEN_SWEEP_MS } from './limits.js';
-import type { Member } from './member.js';
-import { overloaded } from './overload.js';
-import type { Presence } from './presence.js';
-import type { Requester } from './waiter.js';
+} from '../../base/platform/index.ts';
+import { decodeLossless, decodeUtf8, encodeLossless, encodeUtf8 } from '../../base/stdx/index.ts';
+import { AuthenticateResponse, Reason, type Refusal, RequestKind, TokenIssue } from '../../rpc/wire/index.ts';
+import type { AuthStore, Credentials } from '../../store/auth/index.ts';
+import { randomTokenPart, SIMPLE_TOKEN_BYTES, SimpleTokens, tokenIndex } from '../../store/auth/index.ts';
+import type { LoginListener } from '../../store/state-machine/index.ts';
+import { LOGIN_TRIES_MAX, LOGINS_WAITING_MAX, SIGNED_LOGINS_MAX, TOKEN_SWEEP_MS } from './limits.ts';
+import type { Member } from './member.ts';
+import { overloaded } from './overload.ts';
+import type { Presence } from './presence.ts';
+import type { Requester } from './waiter.ts';
 
 /** bcrypt reads only this many bytes of a password. Longer passwords are rejected, as in etcd. */
 const PASSWORD_BYTES_MAX = 72;

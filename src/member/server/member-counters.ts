@@ -1,9 +1,9 @@
 /** A member's counters for metrics. They are plain numbers, because counting must be nearly free. */
-import { Refusals } from '../../base/platform/index.js';
-import { BucketHistogram, exponentialBounds } from '../../base/stdx/index.js';
-import { ApplyCounters } from './apply-counters.js';
-import { DiskTimes } from './disk-times.js';
-import type { HandoverReason } from './handover/policy.js';
+import { Refusals } from '../../base/platform/index.ts';
+import { BucketHistogram, exponentialBounds } from '../../base/stdx/index.ts';
+import { ApplyCounters } from './apply-counters.ts';
+import { DiskTimes } from './disk-times.ts';
+import type { HandoverReason } from './handover/policy.ts';
 
 /** etcd's histogram buckets for disk latencies. */
 const DISK_SECONDS = exponentialBounds(0.001, 2, 14);

@@ -1,20 +1,20 @@
 /** A member's options, events and parts. */
 
-import type { Clock, LogSink, Processor, Random } from '../../base/platform/index.js';
-import type { Entry, MemoryStorage, RaftNode } from '../../raft/index.js';
-import type { Sha1 } from '../../store/membership/index.js';
-import type { ReplaceableBackend } from '../../store/mvcc/index.js';
-import type { HeaderWriter, StateMachine } from '../../store/state-machine/index.js';
-import type { Wal } from '../../store/storage/index.js';
-import type { MemberIncarnation } from './incarnation/member-incarnation.js';
-import type { RetentionOptions } from './log/log-retention.js';
-import type { MemoryBudget } from './maintenance/memory-budget.js';
-import type { ShortageJudge } from './maintenance/memory-shortage.js';
-import type { Pacing } from './maintenance/pacing.js';
-import type { MemberCounters } from './member-counters.js';
-import type { ReconfigurationOptions } from './membership/reconfiguration.js';
-import type { PeerNetwork } from './peer-network.js';
-import type { ClusterProtocol } from './protocol.js';
+import type { Clock, LogSink, Processor, Random } from '../../base/platform/index.ts';
+import type { Entry, MemoryStorage, RaftNode } from '../../raft/index.ts';
+import type { Sha1 } from '../../store/membership/index.ts';
+import type { ReplaceableBackend } from '../../store/mvcc/index.ts';
+import type { HeaderWriter, StateMachine } from '../../store/state-machine/index.ts';
+import type { Wal } from '../../store/storage/index.ts';
+import type { MemberIncarnation } from './incarnation/member-incarnation.ts';
+import type { RetentionOptions } from './log/log-retention.ts';
+import type { MemoryBudget } from './maintenance/memory-budget.ts';
+import type { ShortageJudge } from './maintenance/memory-shortage.ts';
+import type { Pacing } from './maintenance/pacing.ts';
+import type { MemberCounters } from './member-counters.ts';
+import type { ReconfigurationOptions } from './membership/reconfiguration.ts';
+import type { PeerNetwork } from './peer-network.ts';
+import type { ClusterProtocol } from './protocol.ts';
 
 export interface MemberOptions extends ReconfigurationOptions {
   readonly name: string;

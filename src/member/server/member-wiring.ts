@@ -1,35 +1,35 @@
 /** Creates the components of a member, and connects them. `member.ts` drives them. */
 
-import type { NodeId } from '../../raft/index.js';
-import { AbandonedLocks } from './abandoned-locks.js';
-import { AbandonedRequests } from './abandoned-requests.js';
-import { Applier } from './applier.js';
-import { LeaderContact } from './away/leader-contact.js';
-import { TurningAway } from './away/turning-away.js';
-import { BatchTimes } from './batch-times.js';
-import { Failover } from './failover/failover.js';
-import { ForwardedProposals } from './forwarded-proposals.js';
-import { Handovers, type OwnState } from './handover/handovers.js';
-import { Leadership } from './leadership.js';
-import { LeaseKeeper } from './lease/lease-keeper.js';
-import { requestTimeoutFor } from './limits.js';
-import { LogWriter, type WriteOrder } from './log/log-writer.js';
-import { StorageGuard } from './log/storage-guard.js';
-import { StateMaintenance } from './maintenance/state-maintenance.js';
-import type { MemberOptions, MemberParts } from './member-parts.js';
-import { Publication } from './membership/publication.js';
-import { Reconfiguration } from './membership/reconfiguration.js';
-import { Roster } from './membership/roster.js';
-import { PeerIntake } from './peer-intake.js';
-import { NO_NETWORK, type PeerNetwork } from './peer-network.js';
-import { Proposals } from './proposals.js';
-import { ReadBarrier, type ReadContinuation } from './read-barrier.js';
-import { RequestBatcher } from './request-batcher.js';
-import { SnapshotExchange } from './snapshot/snapshot-exchange.js';
-import { DiskStalls } from './stall/disk-stalls.js';
-import { StalledLeader } from './stall/stalled-leader.js';
-import { Ticker } from './ticker.js';
-import { UpdateHandler } from './update-handler.js';
+import type { NodeId } from '../../raft/index.ts';
+import { AbandonedLocks } from './abandoned-locks.ts';
+import { AbandonedRequests } from './abandoned-requests.ts';
+import { Applier } from './applier.ts';
+import { LeaderContact } from './away/leader-contact.ts';
+import { TurningAway } from './away/turning-away.ts';
+import { BatchTimes } from './batch-times.ts';
+import { Failover } from './failover/failover.ts';
+import { ForwardedProposals } from './forwarded-proposals.ts';
+import { Handovers, type OwnState } from './handover/handovers.ts';
+import { Leadership } from './leadership.ts';
+import { LeaseKeeper } from './lease/lease-keeper.ts';
+import { requestTimeoutFor } from './limits.ts';
+import { LogWriter, type WriteOrder } from './log/log-writer.ts';
+import { StorageGuard } from './log/storage-guard.ts';
+import { StateMaintenance } from './maintenance/state-maintenance.ts';
+import type { MemberOptions, MemberParts } from './member-parts.ts';
+import { Publication } from './membership/publication.ts';
+import { Reconfiguration } from './membership/reconfiguration.ts';
+import { Roster } from './membership/roster.ts';
+import { PeerIntake } from './peer-intake.ts';
+import { NO_NETWORK, type PeerNetwork } from './peer-network.ts';
+import { Proposals } from './proposals.ts';
+import { ReadBarrier, type ReadContinuation } from './read-barrier.ts';
+import { RequestBatcher } from './request-batcher.ts';
+import { SnapshotExchange } from './snapshot/snapshot-exchange.ts';
+import { DiskStalls } from './stall/disk-stalls.ts';
+import { StalledLeader } from './stall/stalled-leader.ts';
+import { Ticker } from './ticker.ts';
+import { UpdateHandler } from './update-handler.ts';
 
 /** What the components call in their member. */
 export interface MemberCallbacks {

@@ -4,9 +4,9 @@ import {
   MEMBER_OPTIONS,
   MemberFixture,
   type Outcome,
-} from '../../../tests/support/fixtures/server/member-fixture.js';
-import { Prng } from '../../base/stdx/index.js';
-import { Reason, type Refusal, RequestKind } from '../../rpc/wire/index.js';
+} from '../../../tests/support/fixtures/server/member-fixture.ts';
+import { Prng } from '../../base/stdx/index.ts';
+import { Reason, type Refusal, RequestKind } from '../../rpc/wire/index.ts';
 
 /** Segments of the usual size take most of these tests' time. */
 const SEGMENTS = { segmentBytesFirst: 128 * 1024, segmentBytesMax: 256 * 1024 };

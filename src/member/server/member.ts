@@ -4,8 +4,8 @@
  * Raft decides.
  */
 
-import type { Clock, LogSink, PhaseRecorder } from '../../base/platform/index.js';
-import { assert, DamageError, encodeLossless } from '../../base/stdx/index.js';
+import type { Clock, LogSink, PhaseRecorder } from '../../base/platform/index.ts';
+import { assert, DamageError, encodeLossless } from '../../base/stdx/index.ts';
 import {
   type Entry,
   type MemoryStorage,
@@ -13,37 +13,37 @@ import {
   type NodeId,
   type RaftNode,
   type RaftStatus,
-} from '../../raft/index.js';
-import { Reason, type Refusal, type RequestKind } from '../../rpc/wire/index.js';
-import type { Credentials } from '../../store/auth/index.js';
-import type { HeaderWriter, StateMachine } from '../../store/state-machine/index.js';
-import type { AbandonedLocks } from './abandoned-locks.js';
-import type { AbandonedRequests } from './abandoned-requests.js';
-import type { TurningAway } from './away/turning-away.js';
-import type { BatchTimes } from './batch-times.js';
-import type { MemberDescription } from './description.js';
-import type { Handovers } from './handover/handovers.js';
-import { ContradictionError } from './incarnation/member-incarnation.js';
-import type { TransferContinuation } from './leadership.js';
-import type { LeaseKeeper } from './lease/lease-keeper.js';
-import { READ_RETRY_MS, requestTimeoutFor } from './limits.js';
-import type { WriteOrder } from './log/log-writer.js';
-import type { StorageGuard } from './log/storage-guard.js';
-import { WithdrawalError } from './maintenance/memory-shortage.js';
-import type { StateMaintenance } from './maintenance/state-maintenance.js';
-import type { MemberCounters } from './member-counters.js';
-import type { MemberEvents, MemberObserver, MemberOptions, MemberParts } from './member-parts.js';
-import { MemberWiring } from './member-wiring.js';
-import { beginsRestored } from './membership/publication.js';
-import type { Reconfiguration } from './membership/reconfiguration.js';
-import type { ReadContinuation } from './read-barrier.js';
-import { isTooLarge } from './request-limit.js';
-import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
-import { holdsNewestState, isSoleVoter } from './sole-voter.js';
-import type { DiskStalls } from './stall/disk-stalls.js';
-import type { Waiter } from './waiter.js';
+} from '../../raft/index.ts';
+import { Reason, type Refusal, type RequestKind } from '../../rpc/wire/index.ts';
+import type { Credentials } from '../../store/auth/index.ts';
+import type { HeaderWriter, StateMachine } from '../../store/state-machine/index.ts';
+import type { AbandonedLocks } from './abandoned-locks.ts';
+import type { AbandonedRequests } from './abandoned-requests.ts';
+import type { TurningAway } from './away/turning-away.ts';
+import type { BatchTimes } from './batch-times.ts';
+import type { MemberDescription } from './description.ts';
+import type { Handovers } from './handover/handovers.ts';
+import { ContradictionError } from './incarnation/member-incarnation.ts';
+import type { TransferContinuation } from './leadership.ts';
+import type { LeaseKeeper } from './lease/lease-keeper.ts';
+import { READ_RETRY_MS, requestTimeoutFor } from './limits.ts';
+import type { WriteOrder } from './log/log-writer.ts';
+import type { StorageGuard } from './log/storage-guard.ts';
+import { WithdrawalError } from './maintenance/memory-shortage.ts';
+import type { StateMaintenance } from './maintenance/state-maintenance.ts';
+import type { MemberCounters } from './member-counters.ts';
+import type { MemberEvents, MemberObserver, MemberOptions, MemberParts } from './member-parts.ts';
+import { MemberWiring } from './member-wiring.ts';
+import { beginsRestored } from './membership/publication.ts';
+import type { Reconfiguration } from './membership/reconfiguration.ts';
+import type { ReadContinuation } from './read-barrier.ts';
+import { isTooLarge } from './request-limit.ts';
+import type { SnapshotExchange } from './snapshot/snapshot-exchange.ts';
+import { holdsNewestState, isSoleVoter } from './sole-voter.ts';
+import type { DiskStalls } from './stall/disk-stalls.ts';
+import type { Waiter } from './waiter.ts';
 
-export type { MemberOptions, MemberParts } from './member-parts.js';
+export type { MemberOptions, MemberParts } from './member-parts.ts';
 
 export class Member {
   readonly options: MemberOptions;

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
-import { REPOSITORY_ROOT } from '../../../tests/support/harness/index.js';
-import { REFUSAL_REASONS, Refusals } from '../../base/platform/index.js';
-import { Reason } from '../../rpc/wire/index.js';
-import { overloaded } from './overload.js';
+import { ManualClock } from '../../../tests/support/fixtures/manual-clock.ts';
+import { REPOSITORY_ROOT } from '../../../tests/support/harness/index.ts';
+import { REFUSAL_REASONS, Refusals } from '../../base/platform/index.ts';
+import { Reason } from '../../rpc/wire/index.ts';
+import { overloaded } from './overload.ts';
 
 const read = (path: string): string => readFileSync(join(REPOSITORY_ROOT, path), 'utf8');
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
-import { heartbeat } from '../../../tests/support/fixtures/peer/recorders.js';
-import { EntryKind, type Message } from '../../raft/index.js';
-import { Cluster } from '../../store/membership/index.js';
-import { PeerIntake, type PeerIntakeParts } from './peer-intake.js';
+import { heartbeat } from '../../../tests/support/fixtures/peer/recorders.ts';
+import { EntryKind, type Message } from '../../raft/index.ts';
+import { Cluster } from '../../store/membership/index.ts';
+import { PeerIntake, type PeerIntakeParts } from './peer-intake.ts';
 
 const ENTRIES = [{ kind: EntryKind.NORMAL, data: new Uint8Array([1]) }];
 

@@ -6,10 +6,10 @@
  * A starting member returns when it has applied its publication. A running one returns with a read index, because the
  * messages that a paused process finds in its sockets are old themselves.
  */
-import type { Timer } from '../../base/platform/index.js';
-import { tokenIndex } from '../../store/auth/index.js';
-import { PRESENCE_CHECK_MS, PRESENCE_PROOFS_PER_TTL, PRESENCE_RETRY_MS } from './limits.js';
-import type { Member } from './member.js';
+import type { Timer } from '../../base/platform/index.ts';
+import { tokenIndex } from '../../store/auth/index.ts';
+import { PRESENCE_CHECK_MS, PRESENCE_PROOFS_PER_TTL, PRESENCE_RETRY_MS } from './limits.ts';
+import type { Member } from './member.ts';
 
 /** At this time of day, the member had applied all that was committed, which ended at about this index. */
 export interface LastPresence {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { etcdEntries } from '../../../tests/support/fixtures/server/entry-format.js';
-import { encodeUtf8 } from '../../base/stdx/index.js';
-import { EntryKind } from '../../raft/index.js';
-import { PutRequest, Reason, ReplicatedRequestView, RequestKind } from '../../rpc/wire/index.js';
-import { BATCH_ENTRIES_MAX } from './limits.js';
-import { MemberCounters } from './member-counters.js';
-import { Proposals } from './proposals.js';
-import type { Waiter } from './waiter.js';
+import { etcdEntries } from '../../../tests/support/fixtures/server/entry-format.ts';
+import { encodeUtf8 } from '../../base/stdx/index.ts';
+import { EntryKind } from '../../raft/index.ts';
+import { PutRequest, Reason, ReplicatedRequestView, RequestKind } from '../../rpc/wire/index.ts';
+import { BATCH_ENTRIES_MAX } from './limits.ts';
+import { MemberCounters } from './member-counters.ts';
+import { Proposals } from './proposals.ts';
+import type { Waiter } from './waiter.ts';
 
 class RecordingWaiter implements Waiter {
   readonly outcomes: string[] = [];

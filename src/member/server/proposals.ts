@@ -3,17 +3,17 @@
  * time out.
  */
 
-import { assert, RecentMap } from '../../base/stdx/index.js';
-import { EntryKind, type ProposedEntry } from '../../raft/index.js';
-import type { Credentials, RequestKind } from '../../rpc/wire/index.js';
-import { Reason, type Refusal } from '../../rpc/wire/index.js';
-import type { Lease } from '../../store/lease/index.js';
-import type { AbandonedRequests } from './abandoned-requests.js';
-import { BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.js';
-import { MemberCounters } from './member-counters.js';
-import { overloaded } from './overload.js';
-import type { EntryFormat } from './protocol.js';
-import type { Requester, Waiter } from './waiter.js';
+import { assert, RecentMap } from '../../base/stdx/index.ts';
+import { EntryKind, type ProposedEntry } from '../../raft/index.ts';
+import type { Credentials, RequestKind } from '../../rpc/wire/index.ts';
+import { Reason, type Refusal } from '../../rpc/wire/index.ts';
+import type { Lease } from '../../store/lease/index.ts';
+import type { AbandonedRequests } from './abandoned-requests.ts';
+import { BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.ts';
+import { MemberCounters } from './member-counters.ts';
+import { overloaded } from './overload.ts';
+import type { EntryFormat } from './protocol.ts';
+import type { Requester, Waiter } from './waiter.ts';
 
 /** A request that has not been passed to Raft yet. */
 export interface QueuedProposal extends ProposedEntry {

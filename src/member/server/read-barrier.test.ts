@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Reason, type Refusal } from '../../rpc/wire/index.js';
-import { MemberCounters } from './member-counters.js';
-import { ReadBarrier } from './read-barrier.js';
+import { Reason, type Refusal } from '../../rpc/wire/index.ts';
+import { MemberCounters } from './member-counters.ts';
+import { ReadBarrier } from './read-barrier.ts';
 
 class Reads {
   readonly barrier = new ReadBarrier(100n);

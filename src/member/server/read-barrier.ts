@@ -7,10 +7,10 @@
  * retry, whichever response arrives first serves them, however slow the link to the leader is.
  */
 
-import { durationText, type LogSink, type PhaseRecorder } from '../../base/platform/index.js';
-import { assert } from '../../base/stdx/index.js';
-import { Reason, type Refusal } from '../../rpc/wire/index.js';
-import { MemberCounters } from './member-counters.js';
+import { durationText, type LogSink, type PhaseRecorder } from '../../base/platform/index.ts';
+import { assert } from '../../base/stdx/index.ts';
+import { Reason, type Refusal } from '../../rpc/wire/index.ts';
+import { MemberCounters } from './member-counters.ts';
 
 /** Called with undefined when the read may be served from the local state, or else with an error. `index` is the read index, if it needed one. */
 export type ReadContinuation = (refusal: Refusal | undefined, index?: number) => void;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
-import type { Refusals } from '../../base/platform/index.js';
-import type { ProposeMessage } from '../../raft/index.js';
-import { ForwardedProposals } from './forwarded-proposals.js';
-import { TURN_SHARE } from './limits.js';
-import { RequestBatcher, type RequestBatcherParts } from './request-batcher.js';
+import { ManualClock } from '../../../tests/support/fixtures/manual-clock.ts';
+import type { Refusals } from '../../base/platform/index.ts';
+import type { ProposeMessage } from '../../raft/index.ts';
+import { ForwardedProposals } from './forwarded-proposals.ts';
+import { TURN_SHARE } from './limits.ts';
+import { RequestBatcher, type RequestBatcherParts } from './request-batcher.ts';
 
 function leaderOfSlowFollower() {
   const turnBytes = 100_000;

@@ -1,6 +1,6 @@
 /** Enforces `--max-request-bytes` the way etcd does. */
-import { type Credentials, etcdRequestBytes, type RequestKind } from '../../rpc/wire/index.js';
-import { REQUEST_ENVELOPE_BYTES } from './limits.js';
+import { type Credentials, etcdRequestBytes, type RequestKind } from '../../rpc/wire/index.ts';
+import { REQUEST_ENVELOPE_BYTES } from './limits.ts';
 
 /** True if a request of `requestBytes` bytes is larger than `bytesMax` allows. */
 export function isTooLarge(

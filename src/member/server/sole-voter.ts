@@ -1,6 +1,6 @@
 /** Decisions that a sole voter makes alone. */
-import type { RaftNode } from '../../raft/index.js';
-import type { StateMachine } from '../../store/state-machine/index.js';
+import type { RaftNode } from '../../raft/index.ts';
+import type { StateMachine } from '../../store/state-machine/index.ts';
 
 /** True if the configuration as applied here has this member as its one voter. */
 export function isSoleVoter(machine: StateMachine, memberId: bigint): boolean {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
-import { Ticker } from './ticker.js';
+import { ManualClock } from '../../../tests/support/fixtures/manual-clock.ts';
+import { Ticker } from './ticker.ts';
 
 /** `elapsed` follows Raft's election timer. */
 function follower(isQuiet: boolean, electionMs = 1000) {

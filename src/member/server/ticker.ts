@@ -1,9 +1,9 @@
 /** Ticks once per heartbeat interval, and less often while a tick has nothing to do, because each wake-up costs CPU time. */
-import type { Clock, Timer } from '../../base/platform/index.js';
-import { assert } from '../../base/stdx/index.js';
-import type { AbandonedRequests } from './abandoned-requests.js';
-import type { Periods } from './batch-times.js';
-import { TICK_MS_MAX } from './limits.js';
+import type { Clock, Timer } from '../../base/platform/index.ts';
+import { assert } from '../../base/stdx/index.ts';
+import type { AbandonedRequests } from './abandoned-requests.ts';
+import type { Periods } from './batch-times.ts';
+import { TICK_MS_MAX } from './limits.ts';
 
 export interface TickerOptions {
   readonly heartbeatMs: number;

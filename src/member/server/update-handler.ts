@@ -4,7 +4,7 @@
  * Committed entries may be applied before they are durable here, but the backend stores them only afterwards.
  */
 
-import { assert } from '../../base/stdx/index.js';
+import { assert } from '../../base/stdx/index.ts';
 import {
   type AppendWork,
   decodeConfChange,
@@ -14,20 +14,20 @@ import {
   type NodeId,
   type Snapshot,
   type Update,
-} from '../../raft/index.js';
-import type { Applier } from './applier.js';
-import type { BatchTimes } from './batch-times.js';
-import type { ProposalRetries } from './failover/proposal-retries.js';
-import { combineAcknowledgements } from './log/acknowledgements.js';
-import type { LogWriter, WriteOrder } from './log/log-writer.js';
-import type { StateMaintenance } from './maintenance/state-maintenance.js';
-import type { MemberOptions, MemberParts } from './member-parts.js';
-import type { Publication } from './membership/publication.js';
-import type { Roster } from './membership/roster.js';
-import type { PeerNetwork } from './peer-network.js';
-import type { Proposals } from './proposals.js';
-import type { ReadBarrier } from './read-barrier.js';
-import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
+} from '../../raft/index.ts';
+import type { Applier } from './applier.ts';
+import type { BatchTimes } from './batch-times.ts';
+import type { ProposalRetries } from './failover/proposal-retries.ts';
+import { combineAcknowledgements } from './log/acknowledgements.ts';
+import type { LogWriter, WriteOrder } from './log/log-writer.ts';
+import type { StateMaintenance } from './maintenance/state-maintenance.ts';
+import type { MemberOptions, MemberParts } from './member-parts.ts';
+import type { Publication } from './membership/publication.ts';
+import type { Roster } from './membership/roster.ts';
+import type { PeerNetwork } from './peer-network.ts';
+import type { Proposals } from './proposals.ts';
+import type { ReadBarrier } from './read-barrier.ts';
+import type { SnapshotExchange } from './snapshot/snapshot-exchange.ts';
 
 export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | 'machine'> {
   readonly network: PeerNetwork;

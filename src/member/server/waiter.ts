@@ -1,5 +1,5 @@
-import type { PhaseRecorder } from '../../base/platform/index.js';
-import type { Piece } from '../../base/stdx/index.js';
+import type { PhaseRecorder } from '../../base/platform/index.ts';
+import type { Piece } from '../../base/stdx/index.ts';
 
 /** The client's side of a request, which decides whether it may still be proposed. A transport call fits this interface. */
 export interface Requester {

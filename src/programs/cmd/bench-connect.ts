@@ -1,12 +1,12 @@
 /** Connections for the load generator and for scripts: the transport's client half on Node's sockets. */
 
-import type { LogSink } from '../../base/platform/index.js';
-import type { Endpoint, LoadConnection, LoadTls } from '../../clients/bench/index.js';
-import { systemClock } from '../../host/node/clock.js';
-import { connected, connectedByTls } from '../../host/node/net/connector.js';
-import { ReloadingFiles } from '../../host/node/tls/reloading-files.js';
-import { settingsToConnect } from '../../host/node/tls/settings.js';
-import { ClientConnection, FlushQueue } from '../../rpc/transport/index.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import type { Endpoint, LoadConnection, LoadTls } from '../../clients/bench/index.ts';
+import { systemClock } from '../../host/node/clock.ts';
+import { connected, connectedByTls } from '../../host/node/net/connector.ts';
+import { ReloadingFiles } from '../../host/node/tls/reloading-files.ts';
+import { settingsToConnect } from '../../host/node/tls/settings.ts';
+import { ClientConnection, FlushQueue } from '../../rpc/transport/index.ts';
 
 /**
  * All connections share this queue, so their writes are sent together at the end of each event-loop

@@ -1,5 +1,5 @@
 /** A newcomer's next commands after `npm start`. */
-import type { ServerConfig } from '../../host/config/server-config.js';
+import type { ServerConfig } from '../../host/config/server-config.ts';
 
 export function printNextSteps(config: ServerConfig, dataDir: string, consoleLink: string | undefined): void {
   const url = config.listenClientUrls[0]!;

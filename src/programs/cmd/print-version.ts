@@ -1,4 +1,4 @@
-import { API_VERSION, QUOIN_VERSION } from '../../rpc/wire/version.js';
+import { API_VERSION, QUOIN_VERSION } from '../../rpc/wire/version.ts';
 
 export function printVersion(): void {
   console.log(`etcd Version: ${API_VERSION}`);

@@ -1,8 +1,8 @@
 /** The entry point of `quoin-bench`. It runs the load generator of `clients/bench` on Node's sockets. */
-import { withoutPasswords } from '../../base/stdx/index.js';
-import { runBench } from '../../clients/bench/index.js';
-import { hidePasswords, withoutSecretWords } from '../tool/secret-words.js';
-import { connectForLoad } from './bench-connect.js';
+import { withoutPasswords } from '../../base/stdx/index.ts';
+import { runBench } from '../../clients/bench/index.ts';
+import { hidePasswords, withoutSecretWords } from '../tool/secret-words.ts';
+import { connectForLoad } from './bench-connect.ts';
 
 hidePasswords('quoin-bench', process.argv.slice(2));
 process.exitCode = await runBench(process.argv.slice(2), {

@@ -3,14 +3,14 @@
  * (`proxy/run-proxy.ts`), or sets a host up (`setup/run-setup.ts`). `quoin --version` loads none of them. This folder also has the entry points of the other programs,
  * and the server's help text, signal handling and heap sizing.
  */
-import { printVersion } from './print-version.js';
+import { printVersion } from './print-version.ts';
 
 const PROXIES = ['gateway', 'grpc-proxy'];
 
 const words = process.argv.slice(2);
 if (words.length === 1 && words[0] === '--version') printVersion();
 else if (PROXIES.includes(words[0] ?? ''))
-  void import('./proxy/run-proxy.js').then(({ runProxy }) => runProxy(words));
+  void import('./proxy/run-proxy.ts').then(({ runProxy }) => runProxy(words));
 else if (words[0] === 'init' || words[0] === 'join')
-  void import('./setup/run-setup.js').then(({ runSetup }) => runSetup(words));
-else void import('./run-member.js').then(({ runMember }) => runMember());
+  void import('./setup/run-setup.ts').then(({ runSetup }) => runSetup(words));
+else void import('./run-member.ts').then(({ runMember }) => runMember());

@@ -1,14 +1,14 @@
 /** The entry point of `quoinctl`, the command-line client that corresponds to etcdctl. Its commands are in `../ctl`. */
 
 import { basename } from 'node:path';
-import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.js';
-import { CATALOG } from '../ctl/catalog.js';
-import { findCommand } from '../ctl/find-command.js';
-import { runCtl } from '../ctl/run-ctl.js';
-import { Terminal } from '../ctl/terminal.js';
-import { exitForOutput } from '../tool/output.js';
-import { rawArguments } from '../tool/raw-text.js';
-import { hidePasswords } from '../tool/secret-words.js';
+import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.ts';
+import { CATALOG } from '../ctl/catalog.ts';
+import { findCommand } from '../ctl/find-command.ts';
+import { runCtl } from '../ctl/run-ctl.ts';
+import { Terminal } from '../ctl/terminal.ts';
+import { exitForOutput } from '../tool/output.ts';
+import { rawArguments } from '../tool/raw-text.ts';
+import { hidePasswords } from '../tool/secret-words.ts';
 
 quietLmdbErrors();
 process.stdout.on('error', exitForOutput);

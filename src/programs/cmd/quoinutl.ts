@@ -3,10 +3,10 @@
  * converts between them. Its commands are in `../utl`.
  */
 import { basename } from 'node:path';
-import { loadNativeChecksums } from '../../host/node/checksum.js';
-import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.js';
-import { showSourcesInCrashes } from '../../host/node/source-lines.js';
-import { runUtl } from '../utl/run-utl.js';
+import { loadNativeChecksums } from '../../host/node/checksum.ts';
+import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.ts';
+import { showSourcesInCrashes } from '../../host/node/source-lines.ts';
+import { runUtl } from '../utl/run-utl.ts';
 
 showSourcesInCrashes();
 quietLmdbErrors();

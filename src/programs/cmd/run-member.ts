@@ -1,14 +1,14 @@
 /** A member's command line: reads the configuration, then prints what was asked for or runs the server. */
 
 import { isatty } from 'node:tty';
-import { printable, withoutPasswords } from '../../base/stdx/index.js';
-import { ConfigError } from '../../host/config/config-error.js';
-import { loadServerConfig, type ServerCommand } from '../../host/config/server-config.js';
-import { JsonLog } from '../../host/node/json-log.js';
-import { showSourcesInCrashes } from '../../host/node/source-lines.js';
-import { printVersion } from './print-version.js';
-import { runServer } from './run-server.js';
-import { serverHelp } from './server-help.js';
+import { printable, withoutPasswords } from '../../base/stdx/index.ts';
+import { ConfigError } from '../../host/config/config-error.ts';
+import { loadServerConfig, type ServerCommand } from '../../host/config/server-config.ts';
+import { JsonLog } from '../../host/node/json-log.ts';
+import { showSourcesInCrashes } from '../../host/node/source-lines.ts';
+import { printVersion } from './print-version.ts';
+import { runServer } from './run-server.ts';
+import { serverHelp } from './server-help.ts';
 
 /** The configuration could not be read, so this looks at the words themselves. */
 function namesLogFormat(): boolean {

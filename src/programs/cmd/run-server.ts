@@ -2,26 +2,26 @@
 
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { MemoryPlan } from '../../base/memory/index.js';
-import { must } from '../../base/stdx/index.js';
-import type { ResolvedFlags } from '../../host/config/resolved-flags.js';
-import type { ServerConfig } from '../../host/config/server-config.js';
-import { layoutOf } from '../../host/data-dir/takeover/layout.js';
-import { restartOnDatabaseFault } from '../../host/embed/database-fault.js';
-import { Server } from '../../host/embed/server.js';
-import { JsonLog, LogOutputError } from '../../host/node/json-log.js';
-import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.js';
-import { guardMemory } from '../../host/node/runtime/memory-guard.js';
-import { followPlan } from '../../host/node/runtime/memory-limit.js';
-import { paceOldGeneration } from '../../host/node/runtime/old-generation.js';
-import { postponeOptimizer, skipOptimizerFor } from '../../host/node/runtime/optimizer.js';
-import { returnSpareMemory } from '../../host/node/runtime/spare-memory.js';
-import { boundYoungGeneration } from '../../host/node/runtime/young-generation.js';
-import { notifyServiceManager } from '../../host/node/service-manager.js';
-import { openReadableLog } from '../tool/terminal-log.js';
-import { printNextSteps } from './next-steps.js';
-import { onShutdownSignal } from './signals.js';
-import { welcomeLines } from './welcome.js';
+import type { MemoryPlan } from '../../base/memory/index.ts';
+import { must } from '../../base/stdx/index.ts';
+import type { ResolvedFlags } from '../../host/config/resolved-flags.ts';
+import type { ServerConfig } from '../../host/config/server-config.ts';
+import { layoutOf } from '../../host/data-dir/takeover/layout.ts';
+import { restartOnDatabaseFault } from '../../host/embed/database-fault.ts';
+import { Server } from '../../host/embed/server.ts';
+import { JsonLog, LogOutputError } from '../../host/node/json-log.ts';
+import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.ts';
+import { guardMemory } from '../../host/node/runtime/memory-guard.ts';
+import { followPlan } from '../../host/node/runtime/memory-limit.ts';
+import { paceOldGeneration } from '../../host/node/runtime/old-generation.ts';
+import { postponeOptimizer, skipOptimizerFor } from '../../host/node/runtime/optimizer.ts';
+import { returnSpareMemory } from '../../host/node/runtime/spare-memory.ts';
+import { boundYoungGeneration } from '../../host/node/runtime/young-generation.ts';
+import { notifyServiceManager } from '../../host/node/service-manager.ts';
+import { openReadableLog } from '../tool/terminal-log.ts';
+import { printNextSteps } from './next-steps.ts';
+import { onShutdownSignal } from './signals.ts';
+import { welcomeLines } from './welcome.ts';
 
 /** Opens the log, or prints the reason and exits. */
 function openLog(config: ServerConfig, flags: ResolvedFlags): ReturnType<typeof openReadableLog> {

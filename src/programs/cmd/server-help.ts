@@ -1,8 +1,8 @@
 /** The text of `quoin --help`. */
 
-import type { FlagSpec } from '../../base/flags/go-flags.js';
-import { type HelpGroup, helpSections } from '../../base/flags/help-groups.js';
-import { SERVER_FLAGS } from '../../host/config/flags/server-flags.js';
+import type { FlagSpec } from '../../base/flags/go-flags.ts';
+import { type HelpGroup, helpSections } from '../../base/flags/help-groups.ts';
+import { SERVER_FLAGS } from '../../host/config/flags/server-flags.ts';
 
 export const FLAG_GROUPS: readonly HelpGroup[] = [
   [

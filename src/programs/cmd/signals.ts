@@ -1,4 +1,4 @@
-import type { LogSink } from '../../base/platform/index.js';
+import type { LogSink } from '../../base/platform/index.ts';
 
 /**
  * SIGTERM and SIGINT shut the server down gracefully; then the signal is raised again, so that the parent

@@ -1,15 +1,15 @@
 /** Sizes a member's heap and sets its name. `bin/quoin.cjs` calls this before it loads the member, which is then loaded only once. */
 import { readFileSync, statSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { parseFlags } from '../../base/flags/go-flags.js';
-import { heapWantedFor } from '../../base/memory/index.js';
-import { fileText } from '../../base/stdx/index.js';
-import { KNOWN_FLAGS } from '../../host/config/flags/flag-aliases.js';
-import { parseMemoryLimit } from '../../host/config/memory-limit.js';
-import { configFileOf, variableValue } from '../../host/config/resolved-flags.js';
-import { enlargeHeap, lacksName, mayEnlargeHeap, takeName } from '../../host/node/runtime/execute-again.js';
-import { heapLimitBytes } from '../../host/node/runtime/heap-limit.js';
-import { readMemory } from '../../host/node/runtime/memory-limit.js';
+import { parseFlags } from '../../base/flags/go-flags.ts';
+import { heapWantedFor } from '../../base/memory/index.ts';
+import { fileText } from '../../base/stdx/index.ts';
+import { KNOWN_FLAGS } from '../../host/config/flags/flag-aliases.ts';
+import { parseMemoryLimit } from '../../host/config/memory-limit.ts';
+import { configFileOf, variableValue } from '../../host/config/resolved-flags.ts';
+import { enlargeHeap, lacksName, mayEnlargeHeap, takeName } from '../../host/node/runtime/execute-again.ts';
+import { heapLimitBytes } from '../../host/node/runtime/heap-limit.ts';
+import { readMemory } from '../../host/node/runtime/memory-limit.ts';
 
 const FLAG = 'memory-limit';
 
@@ -23,7 +23,7 @@ async function statedLimit(): Promise<string | undefined> {
   if (!statSync(path).isFile()) return '';
   const text = fileText(readFileSync(path)) ?? '';
   if (!text.toLowerCase().includes(FLAG)) return '';
-  const { parseConfigFile } = await import('../../host/config/config-file.js');
+  const { parseConfigFile } = await import('../../host/config/config-file.ts');
   return String(parseConfigFile(text, path).values.get(FLAG) ?? '');
 }
 

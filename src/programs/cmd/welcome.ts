@@ -1,10 +1,10 @@
 /** The lines that a terminal shows when the member is ready. */
 import { existsSync } from 'node:fs';
 import { delimiter, dirname, join, relative, resolve, sep } from 'node:path';
-import { shellWord } from '../../base/stdx/index.js';
-import type { ServerConfig } from '../../host/config/server-config.js';
-import { isSecure, type MemberUrl, parseMemberUrl } from '../../host/config/urls.js';
-import { QUOIN_VERSION } from '../../rpc/wire/index.js';
+import { shellWord } from '../../base/stdx/index.ts';
+import type { ServerConfig } from '../../host/config/server-config.ts';
+import { isSecure, type MemberUrl, parseMemberUrl } from '../../host/config/urls.ts';
+import { QUOIN_VERSION } from '../../rpc/wire/index.ts';
 
 const DEFAULT_ENDPOINT = 'http://127.0.0.1:2379';
 

@@ -1,11 +1,11 @@
 /** Creates a user together with a role of the same name, and prints what an application needs to connect. */
 import { randomBytes } from 'node:crypto';
-import { prefixEnd } from '../../clients/client/index.js';
-import { PermissionType } from '../../rpc/wire/index.js';
-import { CommandError } from '../tool/command-error.js';
-import { rawBytes } from '../tool/raw-text.js';
-import { badArguments, type Call } from './command.js';
-import { DERIVED_CA } from './connection.js';
+import { prefixEnd } from '../../clients/client/index.ts';
+import { PermissionType } from '../../rpc/wire/index.ts';
+import { CommandError } from '../tool/command-error.ts';
+import { rawBytes } from '../tool/raw-text.ts';
+import { badArguments, type Call } from './command.ts';
+import { DERIVED_CA } from './connection.ts';
 
 const PASSWORD_BYTES = 16;
 

@@ -1,9 +1,9 @@
 /** The common part of both checks: named loads, and a prefix of their own that is empty before and after. */
-import { rangeOfPrefix } from '../../clients/client/index.js';
-import type { RpcClient } from '../../host/node/client/rpc-client.js';
-import { CommandError } from '../tool/command-error.js';
-import { badArguments, type Call } from './command.js';
-import { InterruptedError } from './terminal.js';
+import { rangeOfPrefix } from '../../clients/client/index.ts';
+import type { RpcClient } from '../../host/node/client/rpc-client.ts';
+import { CommandError } from '../tool/command-error.ts';
+import { badArguments, type Call } from './command.ts';
+import { InterruptedError } from './terminal.ts';
 
 const UNSUPPORTED = 4;
 const INVALID_INPUT = 3;

@@ -7,8 +7,8 @@ import {
   relativesOf,
   type Summary,
   summarizeAll,
-} from '../../member/backup/index.js';
-import type { ResponseHeader } from '../../rpc/wire/index.js';
+} from '../../member/backup/index.ts';
+import type { ResponseHeader } from '../../rpc/wire/index.ts';
 
 /** The newest changes reach the archive within about a second. */
 const CATCH_UP_TRIES = 6;

@@ -1,17 +1,17 @@
 /** A command of the tool, and its arguments when it runs. */
 
-import { Arguments } from '../../base/flags/arguments.js';
-import type { ParsedCommand, ToolFlag } from '../../base/flags/pflag.js';
-import type { HttpClient } from '../../base/platform/index.js';
-import type { Client } from '../../clients/client/index.js';
-import type { RpcClient } from '../../host/node/client/rpc-client.js';
-import { CommandError } from '../tool/command-error.js';
-import { Output } from '../tool/output.js';
-import type { Connection } from './connection.js';
-import { orFail } from './failures.js';
-import { variablesSetFor } from './global-flags.js';
-import { type Format, printView, type View } from './print/view.js';
-import type { Terminal } from './terminal.js';
+import { Arguments } from '../../base/flags/arguments.ts';
+import type { ParsedCommand, ToolFlag } from '../../base/flags/pflag.ts';
+import type { HttpClient } from '../../base/platform/index.ts';
+import type { Client } from '../../clients/client/index.ts';
+import type { RpcClient } from '../../host/node/client/rpc-client.ts';
+import { CommandError } from '../tool/command-error.ts';
+import { Output } from '../tool/output.ts';
+import type { Connection } from './connection.ts';
+import { orFail } from './failures.ts';
+import { variablesSetFor } from './global-flags.ts';
+import { type Format, printView, type View } from './print/view.ts';
+import type { Terminal } from './terminal.ts';
 
 export interface Command {
   /** The operands after its name: `<key> [range_end]`. */

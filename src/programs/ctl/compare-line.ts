@@ -1,11 +1,11 @@
 /** A condition of a transaction as text: `mod("key") > "0"`. */
 
-import type { Draft } from '../../clients/client/index.js';
-import { type Compare, CompareResult, CompareTarget } from '../../rpc/wire/index.js';
-import { CommandError } from '../tool/command-error.js';
-import { goUnquoted } from '../tool/go-text.js';
-import { orRefuse, parseInt64 } from './numbers.js';
-import { GO_SPACES } from './words.js';
+import type { Draft } from '../../clients/client/index.ts';
+import { type Compare, CompareResult, CompareTarget } from '../../rpc/wire/index.ts';
+import { CommandError } from '../tool/command-error.ts';
+import { goUnquoted } from '../tool/go-text.ts';
+import { orRefuse, parseInt64 } from './numbers.ts';
+import { GO_SPACES } from './words.ts';
 
 const INVALID_INPUT = 3;
 

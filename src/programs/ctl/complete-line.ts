@@ -1,14 +1,14 @@
 /** The completions that a shell's script cannot know: the values of flags, and the cluster's keys. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Inspector } from '../../admin/inspect/index.js';
-import { parseToolFlags } from '../../base/flags/pflag.js';
-import { decodeLossless, printable } from '../../base/stdx/index.js';
-import { rawBytes } from '../tool/raw-text.js';
-import { Connection, userOf } from './connection.js';
-import { findCommand, type Listed } from './find-command.js';
-import { GLOBAL_FLAGS, withEnvironment } from './global-flags.js';
-import type { Terminal } from './terminal.js';
-import { withClusterFile } from './with-cluster-file.js';
+import { Inspector } from '../../admin/inspect/index.ts';
+import { parseToolFlags } from '../../base/flags/pflag.ts';
+import { decodeLossless, printable } from '../../base/stdx/index.ts';
+import { rawBytes } from '../tool/raw-text.ts';
+import { Connection, userOf } from './connection.ts';
+import { findCommand, type Listed } from './find-command.ts';
+import { GLOBAL_FLAGS, withEnvironment } from './global-flags.ts';
+import type { Terminal } from './terminal.ts';
+import { withClusterFile } from './with-cluster-file.ts';
 
 const FORMATS = ['fields', 'json', 'protobuf', 'simple', 'table'];
 const VALUES = new Map([

@@ -1,15 +1,15 @@
 /** The client that a command uses. It is built from the global flags on first use. */
 import { accessSync, constants } from 'node:fs';
-import type { ParsedCommand, ToolFlagValue } from '../../base/flags/pflag.js';
-import type { HttpClient } from '../../base/platform/index.js';
-import { type Client, mayFollow, parseEndpoint, parseEndpoints } from '../../clients/client/index.js';
-import type { ClientOptions } from '../../host/node/client/client-options.js';
-import { connectRpc, type RpcClient } from '../../host/node/client/rpc-client.js';
-import type { TlsSource } from '../../host/node/tls/reloading-files.js';
-import { CommandError } from '../tool/command-error.js';
-import { fileProblem } from '../tool/file-problem.js';
-import { checkFormat } from './print/view.js';
-import type { Terminal } from './terminal.js';
+import type { ParsedCommand, ToolFlagValue } from '../../base/flags/pflag.ts';
+import type { HttpClient } from '../../base/platform/index.ts';
+import { type Client, mayFollow, parseEndpoint, parseEndpoints } from '../../clients/client/index.ts';
+import type { ClientOptions } from '../../host/node/client/client-options.ts';
+import { connectRpc, type RpcClient } from '../../host/node/client/rpc-client.ts';
+import type { TlsSource } from '../../host/node/tls/reloading-files.ts';
+import { CommandError } from '../tool/command-error.ts';
+import { fileProblem } from '../tool/file-problem.ts';
+import { checkFormat } from './print/view.ts';
+import type { Terminal } from './terminal.ts';
 
 export type Settings = ReadonlyMap<string, ToolFlagValue>;
 
@@ -53,7 +53,7 @@ export class Connection {
   /** Returns the full client with locks and elections, which takes longer to load. */
   wholeClient(): Promise<Client> {
     return (this.#wholeClient ??= this.#open().then(async (options) => {
-      const { connectTool } = await import('../../host/node/client/connect.js');
+      const { connectTool } = await import('../../host/node/client/connect.ts');
       return connectTool(options);
     }));
   }
@@ -86,7 +86,7 @@ export class Connection {
 
   /** With the same files as the client. */
   async http(): Promise<HttpClient> {
-    const { NodeHttpClient } = await import('../../host/node/http/http-client.js');
+    const { NodeHttpClient } = await import('../../host/node/http/http-client.ts');
     return new NodeHttpClient(await openFiles(tlsOptions(this.#settings, this.#given) ?? {}));
   }
 
@@ -109,8 +109,8 @@ export class Connection {
 type Tls = NonNullable<ClientOptions['tls']>;
 
 async function openFiles(tls: Tls): Promise<TlsSource> {
-  const { ReloadingFiles } = await import('../../host/node/tls/reloading-files.js');
-  const { settingsToConnect } = await import('../../host/node/tls/settings.js');
+  const { ReloadingFiles } = await import('../../host/node/tls/reloading-files.ts');
+  const { settingsToConnect } = await import('../../host/node/tls/settings.ts');
   const { caFile = '', certFile = '', keyFile = '', skipVerify = false } = tls;
   const files = new ReloadingFiles(settingsToConnect({ caFile, certFile, keyFile, skipVerify }), {
     log: () => {},
@@ -118,7 +118,7 @@ async function openFiles(tls: Tls): Promise<TlsSource> {
   // The files have been checked, but a CA in memory needs another source.
   return tls.ca === undefined
     ? files
-    : (await import('../../host/node/client/tls-options.js')).sourceOf(tls)();
+    : (await import('../../host/node/client/tls-options.ts')).sourceOf(tls)();
 }
 
 /** Reports errors in the TLS files immediately, because retrying the connection would not fix them. */
@@ -178,7 +178,7 @@ export async function endpointsOf(
   // Commands print their endpoints, so one with a password is refused before they begin.
   if (listed.some((endpoint) => endpoint.includes('@'))) parseEndpoints(listed);
   if (domain === '' || settings.get(SKIPS_DISCOVERY) === true) return listed;
-  const { findByServiceRecords } = await import('../../host/node/client/service-records.js');
+  const { findByServiceRecords } = await import('../../host/node/client/service-records.ts');
   const name = settings.get('discovery-srv-name') as string;
   let found: string[];
   try {

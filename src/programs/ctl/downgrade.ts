@@ -1,7 +1,7 @@
 /** The request behind the three `downgrade` commands. */
-import { DowngradeAction, DowngradeResponse } from '../../rpc/wire/index.js';
-import { badArguments, type Call } from './command.js';
-import { messageFormats } from './print/view.js';
+import { DowngradeAction, DowngradeResponse } from '../../rpc/wire/index.ts';
+import { badArguments, type Call } from './command.ts';
+import { messageFormats } from './print/view.ts';
 
 export async function askDowngrade(call: Call, name: string, action: DowngradeAction): Promise<void> {
   const needsVersion = action !== DowngradeAction.CANCEL;

@@ -3,8 +3,8 @@ import { readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { tempDir } from '../../../tests/support/harness/index.js';
-import { EntrySpool } from './entry-spool.js';
+import { tempDir } from '../../../tests/support/harness/index.ts';
+import { EntrySpool } from './entry-spool.ts';
 
 const pieceOf = (i: number) => [{ key: `k${i}\udc80`, value: 'v'.repeat(100 * i), lease: 'a1' }];
 

@@ -4,9 +4,9 @@ import { closeSync, openSync, readSync, unlinkSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import type { FileEntry } from '../../admin/key-file/index.js';
-import { CommandError } from '../tool/command-error.js';
-import { fileProblem } from '../tool/file-problem.js';
+import type { FileEntry } from '../../admin/key-file/index.ts';
+import { CommandError } from '../tool/command-error.ts';
+import { fileProblem } from '../tool/file-problem.ts';
 
 const MEMORY_BYTES_MAX = 64 * 1024 * 1024;
 

@@ -1,6 +1,6 @@
 /** Reports failed requests with etcdctl's messages. */
-import type { EtcdError } from '../../clients/client/index.js';
-import { CommandError } from '../tool/command-error.js';
+import type { EtcdError } from '../../clients/client/index.ts';
+import { CommandError } from '../tool/command-error.ts';
 
 /** Checks by shape, because the class is loaded only with the client. */
 export function isEtcdError(error: unknown): error is EtcdError {

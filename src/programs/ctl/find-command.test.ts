@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CATALOG } from './catalog.js';
-import { findCommand } from './find-command.js';
+import { CATALOG } from './catalog.ts';
+import { findCommand } from './find-command.ts';
 
 test('the flag of "endpoint" may precede its subcommand', () => {
   const { group, rest } = findCommand('quoinctl', CATALOG, ['endpoint', '--cluster', 'health']);

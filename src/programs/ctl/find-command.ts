@@ -1,8 +1,8 @@
 /** Finds the command that a command line of `quoinctl` names. */
-import { type FoundCommand, findCommand as find, firstWordAt } from '../../base/flags/command-tree.js';
-import { parseToolFlags, type ToolFlag, ToolFlagError } from '../../base/flags/pflag.js';
-import type { Command } from './command.js';
-import { GLOBAL_FLAGS } from './global-flags.js';
+import { type FoundCommand, findCommand as find, firstWordAt } from '../../base/flags/command-tree.ts';
+import { parseToolFlags, type ToolFlag, ToolFlagError } from '../../base/flags/pflag.ts';
+import type { Command } from './command.ts';
+import { GLOBAL_FLAGS } from './global-flags.ts';
 
 export interface Listed {
   readonly path: readonly string[];

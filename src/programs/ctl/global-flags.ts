@@ -1,7 +1,7 @@
 /** The flags that every command takes, and the environment variables that can set them. */
-import { type ParsedCommand, parseToolValue, type ToolFlag, ToolFlagError } from '../../base/flags/pflag.js';
-import { CommandError } from '../tool/command-error.js';
-import type { Environment } from './terminal.js';
+import { type ParsedCommand, parseToolValue, type ToolFlag, ToolFlagError } from '../../base/flags/pflag.ts';
+import { CommandError } from '../tool/command-error.ts';
+import type { Environment } from './terminal.ts';
 
 const flag = (
   name: string,

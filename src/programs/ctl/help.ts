@@ -1,9 +1,9 @@
 /** The text of `--help`. */
-import { flagLines } from '../../base/flags/flag-lines.js';
-import { commandSections, type HelpGroup, helpSections } from '../../base/flags/help-groups.js';
-import type { Command } from './command.js';
-import type { Listed } from './find-command.js';
-import { GLOBAL_FLAGS } from './global-flags.js';
+import { flagLines } from '../../base/flags/flag-lines.ts';
+import { commandSections, type HelpGroup, helpSections } from '../../base/flags/help-groups.ts';
+import type { Command } from './command.ts';
+import type { Listed } from './find-command.ts';
+import { GLOBAL_FLAGS } from './global-flags.ts';
 
 const COMMAND_GROUPS: readonly HelpGroup[] = [
   ['Keys', 'get', 'put', 'del', 'ls', 'find', 'du', 'txn', 'watch', 'history', 'undo', 'export', 'import'],

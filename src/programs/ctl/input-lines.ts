@@ -1,6 +1,6 @@
 /** Standard input as lines. A line ends at LF or CR LF. A lone CR is data, whereas `readline` would split a value there. */
-import { rawText } from '../tool/raw-text.js';
-import { trimSpace } from './words.js';
+import { rawText } from '../tool/raw-text.ts';
+import { trimSpace } from './words.ts';
 
 export interface InputLine {
   readonly text: string;

@@ -1,11 +1,11 @@
 /** What `ls`, `find` and `du` have in common. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Inspector } from '../../admin/inspect/index.js';
-import { decodeLossless, printable } from '../../base/stdx/index.js';
-import { CommandError } from '../tool/command-error.js';
-import { hexEscaped } from '../tool/go-text.js';
-import { rawBytes } from '../tool/raw-text.js';
-import { badArguments, type Call, option } from './command.js';
+import { Inspector } from '../../admin/inspect/index.ts';
+import { decodeLossless, printable } from '../../base/stdx/index.ts';
+import { CommandError } from '../tool/command-error.ts';
+import { hexEscaped } from '../tool/go-text.ts';
+import { rawBytes } from '../tool/raw-text.ts';
+import { badArguments, type Call, option } from './command.ts';
 
 const UNSUPPORTED = 4;
 const SEPARATOR_BYTES_MAX = 16;

@@ -1,10 +1,10 @@
 /** Which keys `<key> [range_end]`, `--prefix` and `--from-key` mean. */
 
-import type { Arguments } from '../../base/flags/arguments.js';
-import type { ToolFlag } from '../../base/flags/pflag.js';
-import { prefixEnd } from '../../clients/client/index.js';
-import { rawBytes } from '../tool/raw-text.js';
-import { badArguments, option } from './command.js';
+import type { Arguments } from '../../base/flags/arguments.ts';
+import type { ToolFlag } from '../../base/flags/pflag.ts';
+import { prefixEnd } from '../../clients/client/index.ts';
+import { rawBytes } from '../tool/raw-text.ts';
+import { badArguments, option } from './command.ts';
 
 const ZERO = Uint8Array.of(0);
 const NONE = new Uint8Array();

@@ -1,6 +1,6 @@
 /** Many writes at once, at a given pace, and how long each took. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isEtcdError } from './failures.js';
+import { isEtcdError } from './failures.ts';
 
 export interface LoadOptions {
   /** Maximum number of concurrent writes. */

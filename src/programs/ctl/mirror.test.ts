@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EtcdError } from '../../clients/client/index.js';
-import type { RpcClient } from '../../host/node/client/rpc-client.js';
-import type { RangeRequest, TxnRequest, WatchRequest } from '../../rpc/wire/index.js';
-import { Mirror } from './mirror.js';
+import { EtcdError } from '../../clients/client/index.ts';
+import type { RpcClient } from '../../host/node/client/rpc-client.ts';
+import type { RangeRequest, TxnRequest, WatchRequest } from '../../rpc/wire/index.ts';
+import { Mirror } from './mirror.ts';
 
 test('a mirror reads all pages at one revision, and watches from the next, although the source moves on', async () => {
   const asked: number[] = [];

@@ -1,8 +1,8 @@
 /** Copies keys to another cluster, and then each change, in the source's order and with its transactions. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { BATCH_ITEMS_DEFAULT, batchesOf, isSizeRefusal, sendInParts } from '../../admin/key-file/index.js';
-import { FIRST_PAGE_KEYS, readPage, type Scan, TOOL_PAGE } from '../../admin/transfer/index.js';
-import type { Progress } from '../../base/platform/index.js';
+import { BATCH_ITEMS_DEFAULT, batchesOf, isSizeRefusal, sendInParts } from '../../admin/key-file/index.ts';
+import { FIRST_PAGE_KEYS, readPage, type Scan, TOOL_PAGE } from '../../admin/transfer/index.ts';
+import type { Progress } from '../../base/platform/index.ts';
 import {
   decodeLatin1,
   decodeLossless,
@@ -12,15 +12,15 @@ import {
   Status,
   spanOfPrefix,
   successorOf,
-} from '../../base/stdx/index.js';
-import { type CallOptions, hasReason, rangeOfPrefix } from '../../clients/client/index.js';
-import type { RpcClient } from '../../host/node/client/rpc-client.js';
-import { type Event, EventType, type KeyValue } from '../../rpc/wire/index.js';
-import { CommandError } from '../tool/command-error.js';
-import { rawBytes } from '../tool/raw-text.js';
-import { isEtcdError, isPassing } from './failures.js';
-import { shownBytes } from './print/shown-bytes.js';
-import { WatchSession } from './watch-session.js';
+} from '../../base/stdx/index.ts';
+import { type CallOptions, hasReason, rangeOfPrefix } from '../../clients/client/index.ts';
+import type { RpcClient } from '../../host/node/client/rpc-client.ts';
+import { type Event, EventType, type KeyValue } from '../../rpc/wire/index.ts';
+import { CommandError } from '../tool/command-error.ts';
+import { rawBytes } from '../tool/raw-text.ts';
+import { isEtcdError, isPassing } from './failures.ts';
+import { shownBytes } from './print/shown-bytes.ts';
+import { WatchSession } from './watch-session.ts';
 
 const REPORT_MS = 30_000;
 const RETRY_MS = 1000;

@@ -1,4 +1,4 @@
-import { badArguments, type Call } from './command.js';
+import { badArguments, type Call } from './command.ts';
 
 /** Asks twice; with `--interactive=false` takes one whole line of standard input. */
 export async function newPassword(call: Call, name: string): Promise<string> {

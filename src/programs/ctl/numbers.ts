@@ -1,5 +1,5 @@
 /** Numbers in arguments, read and refused as Go does; ids in base 16. */
-import { CommandError } from '../tool/command-error.js';
+import { CommandError } from '../tool/command-error.ts';
 
 const DIGITS = { 10: /^\d+$/, 16: /^[0-9a-fA-F]+$/ } as const;
 

@@ -1,8 +1,8 @@
 /** The keys that a permission is for. */
-import { prefixEnd } from '../../clients/client/index.js';
-import { rawBytes } from '../tool/raw-text.js';
-import { badArguments, type Call, option } from './command.js';
-import type { KeyRange } from './key-range.js';
+import { prefixEnd } from '../../clients/client/index.ts';
+import { rawBytes } from '../tool/raw-text.ts';
+import { badArguments, type Call, option } from './command.ts';
+import type { KeyRange } from './key-range.ts';
 
 const ZERO = Uint8Array.of(0);
 

@@ -5,18 +5,18 @@
  * the output formats.
  */
 import { basename } from 'node:path';
-import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../../base/flags/pflag.js';
-import { goDuration } from '../../base/platform/index.js';
-import { CommandError } from '../tool/command-error.js';
-import { CATALOG } from './catalog.js';
-import { Call, type Command, type Program } from './command.js';
-import { Connection, usesDerivedPassword } from './connection.js';
-import { isEtcdError, messageOf } from './failures.js';
-import { findCommand, type Listed } from './find-command.js';
-import { connectionWords, GLOBAL_FLAGS, variableOf, withEnvironment } from './global-flags.js';
-import { commandHelp, overview } from './help.js';
-import { withEndpointWords, withOperandsOnly } from './surplus-words.js';
-import { InterruptedError, type Terminal } from './terminal.js';
+import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../../base/flags/pflag.ts';
+import { goDuration } from '../../base/platform/index.ts';
+import { CommandError } from '../tool/command-error.ts';
+import { CATALOG } from './catalog.ts';
+import { Call, type Command, type Program } from './command.ts';
+import { Connection, usesDerivedPassword } from './connection.ts';
+import { isEtcdError, messageOf } from './failures.ts';
+import { findCommand, type Listed } from './find-command.ts';
+import { connectionWords, GLOBAL_FLAGS, variableOf, withEnvironment } from './global-flags.ts';
+import { commandHelp, overview } from './help.ts';
+import { withEndpointWords, withOperandsOnly } from './surplus-words.ts';
+import { InterruptedError, type Terminal } from './terminal.ts';
 
 type Called = Omit<Program, 'words'>;
 
@@ -94,7 +94,7 @@ async function runParsed(
     settled = withEndpointWords(path.join(' '), settled, parsed.given);
     settled = withOperandsOnly({ program: program.name, terminal }, path.join(' '), settled);
     if (settled.given.has('cluster-file'))
-      settled = await (await import('./with-cluster-file.js')).withClusterFile(settled);
+      settled = await (await import('./with-cluster-file.ts')).withClusterFile(settled);
     if (settled.values.get('debug') === true) noteSettings(program.name, settled, terminal);
     connection = new Connection(settled.values, settled.given, terminal);
     await command.run(

@@ -1,7 +1,7 @@
-import { encodeKey } from '../../clients/client/index.js';
-import type { RpcClient } from '../../host/node/client/rpc-client.js';
-import type { Call } from './command.js';
-import { rangeView } from './print/kv-views.js';
+import { encodeKey } from '../../clients/client/index.ts';
+import type { RpcClient } from '../../host/node/client/rpc-client.ts';
+import type { Call } from './command.ts';
+import { rangeView } from './print/kv-views.ts';
 
 /** Prints a key that the client library names, as `get` does. For an observer the count is 0. */
 export async function showKey(

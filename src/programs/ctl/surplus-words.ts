@@ -1,7 +1,7 @@
 /** Words beyond a command's operands: some name endpoints, and under the name `etcdctl` some are only warned of. */
-import type { ParsedCommand } from '../../base/flags/pflag.js';
-import type { Call } from './command.js';
-import { ENDPOINT_WORDS, listedEndpoints, SKIPS_DISCOVERY } from './connection.js';
+import type { ParsedCommand } from '../../base/flags/pflag.ts';
+import type { Call } from './command.ts';
+import { ENDPOINT_WORDS, listedEndpoints, SKIPS_DISCOVERY } from './connection.ts';
 
 /** The commands that change nothing, each with its greatest number of operands. `watch` counts its own. */
 export const READING_COMMANDS: ReadonlyMap<string, number> = new Map(

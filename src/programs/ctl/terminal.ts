@@ -5,12 +5,12 @@
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import type { ReadStream } from 'node:tty';
-import type { Progress } from '../../base/platform/index.js';
-import { withoutPasswords } from '../../base/stdx/index.js';
-import { fileProblem } from '../tool/file-problem.js';
-import { withoutSecretWords } from '../tool/secret-words.js';
-import { StepProgress } from '../tool/step-progress.js';
-import { InputLines } from './input-lines.js';
+import type { Progress } from '../../base/platform/index.ts';
+import { withoutPasswords } from '../../base/stdx/index.ts';
+import { fileProblem } from '../tool/file-problem.ts';
+import { withoutSecretWords } from '../tool/secret-words.ts';
+import { StepProgress } from '../tool/step-progress.ts';
+import { InputLines } from './input-lines.ts';
 
 const END_OF_TEXT = '\u0003';
 const END_OF_INPUT = '\u0004';

@@ -4,8 +4,8 @@
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { CommandError } from '../tool/command-error.js';
-import type { Call } from './command.js';
+import { CommandError } from '../tool/command-error.ts';
+import type { Call } from './command.ts';
 
 export async function runUtility(call: Call, words: readonly string[]): Promise<void> {
   const shown = `quoinutl ${words.join(' ')}`;

@@ -1,16 +1,16 @@
 /** A watch that survives lost connections by resuming after the last event received. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Status } from '../../base/stdx/index.js';
+import { Status } from '../../base/stdx/index.ts';
 import {
   type Draft,
   type HistoryChange,
   type MessageStream,
   needsLogin,
   SeenHistory,
-} from '../../clients/client/index.js';
-import type { RpcClient } from '../../host/node/client/rpc-client.js';
-import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../../rpc/wire/index.js';
-import { isEtcdError, isPassing } from './failures.js';
+} from '../../clients/client/index.ts';
+import type { RpcClient } from '../../host/node/client/rpc-client.ts';
+import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../../rpc/wire/index.ts';
+import { isEtcdError, isPassing } from './failures.ts';
 
 const REOPEN_PAUSE_MS = 100;
 /** A member forgets its simple tokens when it restarts. If it refuses this many new ones in a row, another will not help. */

@@ -1,10 +1,10 @@
 /** Which keys a watch is for, and what is run for each change: from the arguments, or from the environment. */
-import type { Arguments } from '../../base/flags/arguments.js';
-import { badArguments, type Call, refuseSurplus } from './command.js';
-import { variable } from './global-flags.js';
-import { type KeyRange, keyRange } from './key-range.js';
-import { withoutSurplus } from './surplus-words.js';
-import type { Environment } from './terminal.js';
+import type { Arguments } from '../../base/flags/arguments.ts';
+import { badArguments, type Call, refuseSurplus } from './command.ts';
+import { variable } from './global-flags.ts';
+import { type KeyRange, keyRange } from './key-range.ts';
+import { withoutSurplus } from './surplus-words.ts';
+import type { Environment } from './terminal.ts';
 
 export interface Watched extends KeyRange {
   /** A program and its arguments; empty for none. */

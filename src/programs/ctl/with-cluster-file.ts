@@ -1,10 +1,10 @@
 /** Completes the connection's settings from the cluster file. Flags and variables take precedence. */
-import { Arguments } from '../../base/flags/arguments.js';
-import type { ParsedCommand } from '../../base/flags/pflag.js';
-import { authorityPem, rootPasswordOf } from '../../host/cluster-file/index.js';
-import { clusterFileOf } from '../tool/cluster-file-flag.js';
-import { CommandError } from '../tool/command-error.js';
-import { DERIVED_CA, usesDerivedPassword } from './connection.js';
+import { Arguments } from '../../base/flags/arguments.ts';
+import type { ParsedCommand } from '../../base/flags/pflag.ts';
+import { authorityPem, rootPasswordOf } from '../../host/cluster-file/index.ts';
+import { clusterFileOf } from '../tool/cluster-file-flag.ts';
+import { CommandError } from '../tool/command-error.ts';
+import { DERIVED_CA, usesDerivedPassword } from './connection.ts';
 
 /** `parsed` must have been completed from the environment. Throws CommandError. */
 export async function withClusterFile(parsed: ParsedCommand): Promise<ParsedCommand> {

@@ -1,7 +1,7 @@
 /** A line of words as a shell takes them: quotes keep a word together, double ones with escapes, single ones as it is. */
-import { CommandError } from '../tool/command-error.js';
-import { goUnquoted } from '../tool/go-text.js';
-import { rawText } from '../tool/raw-text.js';
+import { CommandError } from '../tool/command-error.ts';
+import { goUnquoted } from '../tool/go-text.ts';
+import { rawText } from '../tool/raw-text.ts';
 
 const INVALID_INPUT = 3;
 /** Only ASCII white space separates words, as in Go's regular expressions. A key may contain U+3000 or U+00A0. */

@@ -95,10 +95,10 @@ export {
   type Users,
   type Watch,
   type WatchOptions,
-} from '../../clients/client/index.js';
+} from '../../clients/client/index.ts';
 
-export type { ClientOptions, TlsOptions } from '../../host/node/client/client-options.js';
-export { connect } from '../../host/node/client/connect.js';
-export type { OpenTelemetryApi } from '../../host/node/client/open-telemetry.js';
-export type { ServiceRecords } from '../../host/node/client/service-records.js';
-export type { Pem } from '../../host/node/client/tls-options.js';
+export type { ClientOptions, TlsOptions } from '../../host/node/client/client-options.ts';
+export { connect } from '../../host/node/client/connect.ts';
+export type { OpenTelemetryApi } from '../../host/node/client/open-telemetry.ts';
+export type { ServiceRecords } from '../../host/node/client/service-records.ts';
+export type { Pem } from '../../host/node/client/tls-options.ts';

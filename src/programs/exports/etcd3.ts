@@ -6,36 +6,36 @@
  *     const client = new Etcd3({ hosts: '127.0.0.1:2379' });
  *     await client.put('greeting').value('hello');
  */
-import { ClientOnPorts } from '../../clients/etcd3/etcd3.js';
-import { type Etcd3Options, HOST_DEFAULT, serverNameOf } from '../../clients/etcd3/options.js';
-import { AuthClient } from '../../clients/etcd3/rpc/auth-client.js';
-import { ClusterClient } from '../../clients/etcd3/rpc/cluster-client.js';
-import { KVClient } from '../../clients/etcd3/rpc/kv-client.js';
-import { LeaseClient } from '../../clients/etcd3/rpc/lease-client.js';
-import { MaintenanceClient } from '../../clients/etcd3/rpc/maintenance-client.js';
-import { WatchClient } from '../../clients/etcd3/rpc/watch-client.js';
-import { idlePorts } from '../../host/node/client/idle-ports.js';
-import { TlsPems } from '../../host/node/tls/tls-pems.js';
+import { ClientOnPorts } from '../../clients/etcd3/etcd3.ts';
+import { type Etcd3Options, HOST_DEFAULT, serverNameOf } from '../../clients/etcd3/options.ts';
+import { AuthClient } from '../../clients/etcd3/rpc/auth-client.ts';
+import { ClusterClient } from '../../clients/etcd3/rpc/cluster-client.ts';
+import { KVClient } from '../../clients/etcd3/rpc/kv-client.ts';
+import { LeaseClient } from '../../clients/etcd3/rpc/lease-client.ts';
+import { MaintenanceClient } from '../../clients/etcd3/rpc/maintenance-client.ts';
+import { WatchClient } from '../../clients/etcd3/rpc/watch-client.ts';
+import { idlePorts } from '../../host/node/client/idle-ports.ts';
+import { TlsPems } from '../../host/node/tls/tls-pems.ts';
 
 export {
   ComparatorBuilder,
   comparator,
   compareTarget,
-} from '../../clients/etcd3/builders/comparator-builder.js';
-export { DeleteBuilder } from '../../clients/etcd3/builders/delete-builder.js';
-export { MultiRangeBuilder } from '../../clients/etcd3/builders/multi-range-builder.js';
-export type { IOperation } from '../../clients/etcd3/builders/operation.js';
-export { PutBuilder } from '../../clients/etcd3/builders/put-builder.js';
-export { RangeBuilder } from '../../clients/etcd3/builders/range-builder.js';
-export { SingleRangeBuilder } from '../../clients/etcd3/builders/single-range-builder.js';
-export { WatchBuilder } from '../../clients/etcd3/builders/watch-builder.js';
-export type { CallOptions, CallOptionsFactory } from '../../clients/etcd3/call-options.js';
-export { Campaign } from '../../clients/etcd3/coordination/campaign.js';
-export { Election } from '../../clients/etcd3/coordination/election.js';
-export { ElectionObserver } from '../../clients/etcd3/coordination/election-observer.js';
-export { type ILeaseOptions, Lease } from '../../clients/etcd3/coordination/lease.js';
-export { Lock } from '../../clients/etcd3/coordination/lock.js';
-export { Watcher } from '../../clients/etcd3/coordination/watcher.js';
+} from '../../clients/etcd3/builders/comparator-builder.ts';
+export { DeleteBuilder } from '../../clients/etcd3/builders/delete-builder.ts';
+export { MultiRangeBuilder } from '../../clients/etcd3/builders/multi-range-builder.ts';
+export type { IOperation } from '../../clients/etcd3/builders/operation.ts';
+export { PutBuilder } from '../../clients/etcd3/builders/put-builder.ts';
+export { RangeBuilder } from '../../clients/etcd3/builders/range-builder.ts';
+export { SingleRangeBuilder } from '../../clients/etcd3/builders/single-range-builder.ts';
+export { WatchBuilder } from '../../clients/etcd3/builders/watch-builder.ts';
+export type { CallOptions, CallOptionsFactory } from '../../clients/etcd3/call-options.ts';
+export { Campaign } from '../../clients/etcd3/coordination/campaign.ts';
+export { Election } from '../../clients/etcd3/coordination/election.ts';
+export { ElectionObserver } from '../../clients/etcd3/coordination/election-observer.ts';
+export { type ILeaseOptions, Lease } from '../../clients/etcd3/coordination/lease.ts';
+export { Lock } from '../../clients/etcd3/coordination/lock.ts';
+export { Watcher } from '../../clients/etcd3/coordination/watcher.ts';
 export {
   ClientClosedError,
   ClientRuntimeError,
@@ -74,7 +74,7 @@ export {
   NotCampaigningError,
   RecoverableError,
   STMConflictError,
-} from '../../clients/etcd3/errors.js';
+} from '../../clients/etcd3/errors.ts';
 export type {
   IAuthDisableRequest,
   IAuthDisableResponse,
@@ -114,7 +114,7 @@ export type {
   IRole,
   IUser,
   IUserAddOptions,
-} from '../../clients/etcd3/messages/auth.js';
+} from '../../clients/etcd3/messages/auth.ts';
 export type {
   IMember,
   IMemberAddRequest,
@@ -127,8 +127,8 @@ export type {
   IMemberRemoveResponse,
   IMemberUpdateRequest,
   IMemberUpdateResponse,
-} from '../../clients/etcd3/messages/cluster.js';
-export type { IKeyValue, IResponseHeader } from '../../clients/etcd3/messages/common.js';
+} from '../../clients/etcd3/messages/cluster.ts';
+export type { IKeyValue, IResponseHeader } from '../../clients/etcd3/messages/common.ts';
 export {
   AlarmAction,
   AlarmType,
@@ -142,7 +142,7 @@ export {
   Permission,
   SortOrder,
   SortTarget,
-} from '../../clients/etcd3/messages/enums.js';
+} from '../../clients/etcd3/messages/enums.ts';
 export type {
   ICompactionRequest,
   ICompactionResponse,
@@ -157,7 +157,7 @@ export type {
   IResponseOp,
   ITxnRequest,
   ITxnResponse,
-} from '../../clients/etcd3/messages/kv.js';
+} from '../../clients/etcd3/messages/kv.ts';
 export type {
   ILeaseCheckpoint,
   ILeaseCheckpointRequest,
@@ -173,7 +173,7 @@ export type {
   ILeaseStatus,
   ILeaseTimeToLiveRequest,
   ILeaseTimeToLiveResponse,
-} from '../../clients/etcd3/messages/lease.js';
+} from '../../clients/etcd3/messages/lease.ts';
 export type {
   IAlarmMember,
   IAlarmRequest,
@@ -192,7 +192,7 @@ export type {
   ISnapshotResponse,
   IStatusRequest,
   IStatusResponse,
-} from '../../clients/etcd3/messages/maintenance.js';
+} from '../../clients/etcd3/messages/maintenance.ts';
 export type {
   IEvent,
   IWatchCancelRequest,
@@ -200,25 +200,25 @@ export type {
   IWatchProgressRequest,
   IWatchRequest,
   IWatchResponse,
-} from '../../clients/etcd3/messages/watch.js';
-export { Namespace } from '../../clients/etcd3/namespace.js';
-export type { Etcd3Options, IOptions, IPolicy } from '../../clients/etcd3/options.js';
-export { type Rangable, Range } from '../../clients/etcd3/range.js';
-export { AuthClient } from '../../clients/etcd3/rpc/auth-client.js';
-export type { CallContext } from '../../clients/etcd3/rpc/calls.js';
-export { ClusterClient } from '../../clients/etcd3/rpc/cluster-client.js';
-export type { ICallable } from '../../clients/etcd3/rpc/connections.js';
-export { KVClient } from '../../clients/etcd3/rpc/kv-client.js';
-export { LeaseClient } from '../../clients/etcd3/rpc/lease-client.js';
-export { MaintenanceClient } from '../../clients/etcd3/rpc/maintenance-client.js';
+} from '../../clients/etcd3/messages/watch.ts';
+export { Namespace } from '../../clients/etcd3/namespace.ts';
+export type { Etcd3Options, IOptions, IPolicy } from '../../clients/etcd3/options.ts';
+export { type Rangable, Range } from '../../clients/etcd3/range.ts';
+export { AuthClient } from '../../clients/etcd3/rpc/auth-client.ts';
+export type { CallContext } from '../../clients/etcd3/rpc/calls.ts';
+export { ClusterClient } from '../../clients/etcd3/rpc/cluster-client.ts';
+export type { ICallable } from '../../clients/etcd3/rpc/connections.ts';
+export { KVClient } from '../../clients/etcd3/rpc/kv-client.ts';
+export { LeaseClient } from '../../clients/etcd3/rpc/lease-client.ts';
+export { MaintenanceClient } from '../../clients/etcd3/rpc/maintenance-client.ts';
 export type {
   IDuplexStream,
   IRequestStream,
   IResponseStream,
-} from '../../clients/etcd3/rpc/message-channel.js';
-export { WatchClient } from '../../clients/etcd3/rpc/watch-client.js';
-export { type ISTMOptions, SoftwareTransaction } from '../../clients/etcd3/stm/software-transaction.js';
-export { type IPermissionRequest, type IPermissionResult, Role, User } from '../../clients/etcd3/users.js';
+} from '../../clients/etcd3/rpc/message-channel.ts';
+export { WatchClient } from '../../clients/etcd3/rpc/watch-client.ts';
+export { type ISTMOptions, SoftwareTransaction } from '../../clients/etcd3/stm/software-transaction.ts';
+export { type IPermissionRequest, type IPermissionResult, Role, User } from '../../clients/etcd3/users.ts';
 
 /** The classes of the services by name. */
 export const Services = {

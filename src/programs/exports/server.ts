@@ -9,7 +9,7 @@
  * It runs the same code as the `quoin` program. It installs no signal handlers and never exits the process.
  */
 
-import type { LogLevel, LogSink } from '../../base/platform/index.js';
+import type { LogLevel, LogSink } from '../../base/platform/index.ts';
 import {
   BOOLEAN,
   FUNCTION,
@@ -19,19 +19,19 @@ import {
   rule,
   SIGNAL,
   STRING,
-} from '../../clients/client/index.js';
-import { ConfigError } from '../../host/config/config-error.js';
-import type { ConfigNote } from '../../host/config/resolved-flags.js';
-import { loadServerConfig, type ServerConfig } from '../../host/config/server-config.js';
-import { openInMemory } from '../../host/embed/memory-storage.js';
-import { Server, type ServerEnd } from '../../host/embed/server.js';
-import { openOnDisk } from '../../host/embed/storage.js';
-import { warnOnce } from '../../host/node/client/warnings.js';
-import { systemClock } from '../../host/node/clock.js';
+} from '../../clients/client/index.ts';
+import { ConfigError } from '../../host/config/config-error.ts';
+import type { ConfigNote } from '../../host/config/resolved-flags.ts';
+import { loadServerConfig, type ServerConfig } from '../../host/config/server-config.ts';
+import { openInMemory } from '../../host/embed/memory-storage.ts';
+import { Server, type ServerEnd } from '../../host/embed/server.ts';
+import { openOnDisk } from '../../host/embed/storage.ts';
+import { warnOnce } from '../../host/node/client/warnings.ts';
+import { systemClock } from '../../host/node/clock.ts';
 
-export { ConfigError } from '../../host/config/config-error.js';
-export type { ServerEnd } from '../../host/embed/server.js';
-export { API_VERSION, QUOIN_VERSION } from '../../rpc/wire/index.js';
+export { ConfigError } from '../../host/config/config-error.ts';
+export type { ServerEnd } from '../../host/embed/server.ts';
+export { API_VERSION, QUOIN_VERSION } from '../../rpc/wire/index.ts';
 
 /** The value of a command-line flag. An array is joined with commas. */
 export type FlagOption = string | number | boolean | readonly string[];

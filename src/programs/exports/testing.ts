@@ -14,16 +14,16 @@
  */
 import { clearTimeout, setTimeout } from 'node:timers';
 import { scheduler } from 'node:timers/promises';
-import { ClientOnPorts } from '../../clients/etcd3/etcd3.js';
-import type { Etcd3Options } from '../../clients/etcd3/options.js';
-import { warnOnce } from '../../host/node/client/warnings.js';
+import { ClientOnPorts } from '../../clients/etcd3/etcd3.ts';
+import type { Etcd3Options } from '../../clients/etcd3/options.ts';
+import { warnOnce } from '../../host/node/client/warnings.ts';
 import {
   SimulatedCluster,
   type SimulatedMember,
   type SimulationOptions,
   type SimulationPorts,
-} from '../../simulation/testing/index.js';
-import { Etcd3 } from './etcd3.js';
+} from '../../simulation/testing/index.ts';
+import { Etcd3 } from './etcd3.ts';
 
 export {
   type ProgramClock,
@@ -33,7 +33,7 @@ export {
   SimulatedMember,
   type SimulationOptions,
   type TimerHandle,
-} from '../../simulation/testing/index.js';
+} from '../../simulation/testing/index.ts';
 
 /** Kept from the time of loading, because fake timers replace them. No test runner fakes `scheduler.yield`. */
 const real = { setTimeout, clearTimeout, nextTick: process.nextTick };

@@ -1,16 +1,16 @@
 /** The flags by which both tools name an archive and a point in it. */
 
-import type { Arguments } from '../../base/flags/arguments.js';
-import type { ToolFlag } from '../../base/flags/pflag.js';
-import { parseTime, TimeTextError } from '../../base/platform/index.js';
-import { backupKeysOf } from '../../host/cluster-file/index.js';
-import { CredentialsError, useBackupCredentials } from '../../host/node/backup/credentials-file.js';
-import { type Environment, LocationError, parseLocation } from '../../host/node/backup/location.js';
-import { openArchive } from '../../host/node/backup/open-archive.js';
-import { type Archive, BackupError, type Target } from '../../member/backup/index.js';
-import { clusterFileOf } from './cluster-file-flag.js';
-import { CommandError } from './command-error.js';
-import { isDiskFailure } from './file-problem.js';
+import type { Arguments } from '../../base/flags/arguments.ts';
+import type { ToolFlag } from '../../base/flags/pflag.ts';
+import { parseTime, TimeTextError } from '../../base/platform/index.ts';
+import { backupKeysOf } from '../../host/cluster-file/index.ts';
+import { CredentialsError, useBackupCredentials } from '../../host/node/backup/credentials-file.ts';
+import { type Environment, LocationError, parseLocation } from '../../host/node/backup/location.ts';
+import { openArchive } from '../../host/node/backup/open-archive.ts';
+import { type Archive, BackupError, type Target } from '../../member/backup/index.ts';
+import { clusterFileOf } from './cluster-file-flag.ts';
+import { CommandError } from './command-error.ts';
+import { isDiskFailure } from './file-problem.ts';
 
 const BAD_ARGUMENTS = 128;
 

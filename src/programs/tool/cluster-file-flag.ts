@@ -1,8 +1,8 @@
 /** The cluster file of both tools. Only a flag or a variable names it, because it makes a command act as root. */
-import type { Arguments } from '../../base/flags/arguments.js';
-import { type ClusterFile, ClusterFileError, readClusterFile } from '../../host/cluster-file/index.js';
-import type { Environment } from '../../host/node/backup/location.js';
-import { CommandError } from './command-error.js';
+import type { Arguments } from '../../base/flags/arguments.ts';
+import { type ClusterFile, ClusterFileError, readClusterFile } from '../../host/cluster-file/index.ts';
+import type { Environment } from '../../host/node/backup/location.ts';
+import { CommandError } from './command-error.ts';
 
 /** By path. Standard input can be read only once. */
 const files = new Map<string, ClusterFile>();

@@ -1,6 +1,6 @@
 /** Byte strings as Go prints them. */
 import { isUtf8 } from 'node:buffer';
-import { rawBytes, rawText } from './raw-text.js';
+import { rawBytes, rawText } from './raw-text.ts';
 
 const SHORT: Readonly<Record<string, string>> = {
   '\x07': '\\a',

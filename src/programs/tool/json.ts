@@ -2,7 +2,7 @@
  * Messages as JSON in the shape that Go gives its structures, which etcdctl prints: names of the protocol, defaults left
  * out, ids as numbers of 64 bits. (The gateway's JSON is another one.)
  */
-import { Kind, type MessageField, type MessageType } from '../../rpc/wire/index.js';
+import { Kind, type MessageField, type MessageType } from '../../rpc/wire/index.ts';
 
 export function messageJson<T>(type: MessageType<T>, value: T): string {
   let json = '';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { Writable } from 'node:stream';
 import { test } from 'node:test';
-import { Prng } from '../../base/stdx/index.js';
-import { Output } from './output.js';
+import { Prng } from '../../base/stdx/index.ts';
+import { Output } from './output.ts';
 
 test('texts and bytes come out in order, also if the stream keeps what it was given', () => {
   const chunks: Buffer[] = [];

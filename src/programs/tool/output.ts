@@ -1,8 +1,8 @@
 /** Buffers output and writes it in large pieces. Keys and values are written as raw bytes. */
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
-import { ByteWriter } from '../../base/stdx/index.js';
-import { fileProblem } from './file-problem.js';
+import { ByteWriter } from '../../base/stdx/index.ts';
+import { fileProblem } from './file-problem.ts';
 
 const CHUNK_BYTES_MAX = 1 << 20;
 /** Short texts are joined up to this length, because each encoding has a fixed cost. */

@@ -1,6 +1,6 @@
 /** The memory that `preflight` says a store will need. The sizes are those of docs/reference/memory.md. */
-import { memoryNeededFor } from '../../base/memory/index.js';
-import type { Remark } from './preflight-report.js';
+import { memoryNeededFor } from '../../base/memory/index.ts';
+import type { Remark } from './preflight-report.ts';
 
 const KEY_BYTES = 140;
 const REVISION_BYTES = 16;

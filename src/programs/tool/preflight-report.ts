@@ -1,5 +1,5 @@
 /** The result of `preflight`, for a running cluster and for a data directory. */
-import { CommandError } from './command-error.js';
+import { CommandError } from './command-error.ts';
 
 export interface Remark {
   /** A stable name for scripts. */

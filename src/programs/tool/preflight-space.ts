@@ -1,6 +1,6 @@
 /** What both kinds of preflight say about the disk, and about etcd's alert on the size of the file. */
-import { bytesText, quotaFitting } from '../../base/platform/index.js';
-import type { Remark } from './preflight-report.js';
+import { bytesText, quotaFitting } from '../../base/platform/index.ts';
+import type { Remark } from './preflight-report.ts';
 
 /** Quoin's database can be this much larger than the part of etcd's that is in use. */
 export const DATABASE_GROWTH = 1.5;

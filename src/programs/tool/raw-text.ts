@@ -1,6 +1,6 @@
 /** Keys and values are any bytes, and words of a command line are strings. */
 import { readFileSync } from 'node:fs';
-import { decodeLossless, encodeLossless } from '../../base/stdx/index.js';
+import { decodeLossless, encodeLossless } from '../../base/stdx/index.ts';
 
 export const rawText = (bytes: Uint8Array): string => decodeLossless(bytes);
 

@@ -1,5 +1,5 @@
 /** Keeps the passwords of a command line out of errors, and out of the process list, which every user of the machine can read. */
-import { withoutPassword } from '../../base/stdx/index.js';
+import { withoutPassword } from '../../base/stdx/index.ts';
 
 const HIDDEN = '***';
 const SECRET_FLAG = /(^|-)(password|token|user)$/;

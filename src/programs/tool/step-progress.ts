@@ -1,6 +1,6 @@
 /** Shows how far a long step is: in place on a terminal, and otherwise as a line now and then. */
-import type { Progress } from '../../base/platform/index.js';
-import { printable } from '../../base/stdx/index.js';
+import type { Progress } from '../../base/platform/index.ts';
+import { printable } from '../../base/stdx/index.ts';
 
 const TERMINAL_INTERVAL_MS = 100;
 const LINE_INTERVAL_MS = 5000;

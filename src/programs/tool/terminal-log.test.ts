@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TerminalLog } from './terminal-log.js';
+import { TerminalLog } from './terminal-log.ts';
 
 /** Returns what `use` writes, with `T` for each time. */
 function shown(use: (log: TerminalLog) => void, isComplete = false): string {

@@ -1,12 +1,12 @@
 /** The log for a person at a terminal: short lines, with errors and remedies on lines of their own. */
 import { isatty } from 'node:tty';
-import type { LogLevel, LogSink } from '../../base/platform/index.js';
-import { printable } from '../../base/stdx/index.js';
-import { JsonLog, LINES_DROPPED, LOG_QUEUE_BYTES_MAX, type LogOptions } from '../../host/node/json-log.js';
-import { openStandardStream } from '../../host/node/log-destination.js';
-import { LogWriter } from '../../host/node/log-writer.js';
-import { briefLine, type Fields, type Line } from './log-wording.js';
-import { StepProgress, type TextOutput } from './step-progress.js';
+import type { LogLevel, LogSink } from '../../base/platform/index.ts';
+import { printable } from '../../base/stdx/index.ts';
+import { JsonLog, LINES_DROPPED, LOG_QUEUE_BYTES_MAX, type LogOptions } from '../../host/node/json-log.ts';
+import { openStandardStream } from '../../host/node/log-destination.ts';
+import { LogWriter } from '../../host/node/log-writer.ts';
+import { briefLine, type Fields, type Line } from './log-wording.ts';
+import { StepProgress, type TextOutput } from './step-progress.ts';
 
 const LABELS: Readonly<Record<LogLevel, readonly [text: string, colour: number] | undefined>> = {
   debug: ['debug:', 2],

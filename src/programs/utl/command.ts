@@ -1,8 +1,8 @@
 /** A command of the offline tool, and its arguments when it runs. */
-import { Arguments } from '../../base/flags/arguments.js';
-import type { ParsedCommand, ToolFlag } from '../../base/flags/pflag.js';
-import type { LogSink } from '../../base/platform/index.js';
-import { CommandError } from '../tool/command-error.js';
+import { Arguments } from '../../base/flags/arguments.ts';
+import type { ParsedCommand, ToolFlag } from '../../base/flags/pflag.ts';
+import type { LogSink } from '../../base/platform/index.ts';
+import { CommandError } from '../tool/command-error.ts';
 
 /** The program uses the name it was invoked by, so that scripts written for etcdutl keep working. */
 export type ProgramName = 'quoinutl' | 'etcdutl';

@@ -1,7 +1,7 @@
 /** Finds the command that a command line of `quoinutl` names. */
-import { type FoundCommand, findCommand as find } from '../../base/flags/command-tree.js';
-import { flag, type Listed } from './command.js';
-import { GLOBAL_FLAGS } from './global-flags.js';
+import { type FoundCommand, findCommand as find } from '../../base/flags/command-tree.ts';
+import { flag, type Listed } from './command.ts';
+import { GLOBAL_FLAGS } from './global-flags.ts';
 
 /** A command's flags may precede it, and it is not loaded yet. These take no value, and all others do. */
 const SWITCHES = [

@@ -1,5 +1,5 @@
-import type { ToolFlag } from '../../base/flags/pflag.js';
-import { flag } from './command.js';
+import type { ToolFlag } from '../../base/flags/pflag.ts';
+import { flag } from './command.ts';
 
 /** The flags that every command takes. */
 export const GLOBAL_FLAGS: readonly ToolFlag[] = [

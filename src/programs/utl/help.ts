@@ -1,9 +1,9 @@
 /** The text of `--help`. */
-import { flagLines as linesOf } from '../../base/flags/flag-lines.js';
-import { commandSections, type HelpGroup } from '../../base/flags/help-groups.js';
-import type { ToolFlag } from '../../base/flags/pflag.js';
-import type { Command, Listed, ProgramName } from './command.js';
-import { GLOBAL_FLAGS } from './global-flags.js';
+import { flagLines as linesOf } from '../../base/flags/flag-lines.ts';
+import { commandSections, type HelpGroup } from '../../base/flags/help-groups.ts';
+import type { ToolFlag } from '../../base/flags/pflag.ts';
+import type { Command, Listed, ProgramName } from './command.ts';
+import { GLOBAL_FLAGS } from './global-flags.ts';
 
 const COMMAND_GROUPS: readonly HelpGroup[] = [
   ['Snapshot files', 'snapshot *', 'hashkv'],

@@ -1,6 +1,6 @@
 /** The ways in which etcd's tools print a result. */
-import { CommandError } from '../tool/command-error.js';
-import { renderTable } from '../tool/table.js';
+import { CommandError } from '../tool/command-error.ts';
+import { renderTable } from '../tool/table.ts';
 
 /** One value of a result under the name that each format has for it. */
 export interface Field {

@@ -5,17 +5,17 @@
  * the intact records, and `log/` prints log entries.
  */
 
-import { firstWordAt } from '../../base/flags/command-tree.js';
-import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../../base/flags/pflag.js';
-import { withoutPasswords } from '../../base/stdx/index.js';
-import { CommandError } from '../tool/command-error.js';
-import { isDiskFailure } from '../tool/file-problem.js';
-import { openReadableLog } from '../tool/terminal-log.js';
-import { CATALOG } from './catalog.js';
-import { Call, type Command, type Listed, type ProgramName } from './command.js';
-import { findCommand } from './find-command.js';
-import { GLOBAL_FLAGS } from './global-flags.js';
-import { overview, usageOf } from './help.js';
+import { firstWordAt } from '../../base/flags/command-tree.ts';
+import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../../base/flags/pflag.ts';
+import { withoutPasswords } from '../../base/stdx/index.ts';
+import { CommandError } from '../tool/command-error.ts';
+import { isDiskFailure } from '../tool/file-problem.ts';
+import { openReadableLog } from '../tool/terminal-log.ts';
+import { CATALOG } from './catalog.ts';
+import { Call, type Command, type Listed, type ProgramName } from './command.ts';
+import { findCommand } from './find-command.ts';
+import { GLOBAL_FLAGS } from './global-flags.ts';
+import { overview, usageOf } from './help.ts';
 
 /** Runs a command line and returns the exit code. */
 export async function runUtl(argv: readonly string[], program: ProgramName = 'quoinutl'): Promise<number> {

@@ -1,12 +1,12 @@
 /** Opens a snapshot file argument, and verifies its trailing hash and its structure. */
-import type { Progress } from '../../base/platform/index.js';
-import { FileBoltSource } from '../../host/node/fs/bolt-source.js';
-import { isLmdbFileStart } from '../../host/node/lmdb/check.js';
-import { skipOptimizerFor } from '../../host/node/runtime/optimizer.js';
-import { BoltFile, CorruptBoltError } from '../../store/bolt/index.js';
-import { SnapshotError } from '../../store/formats/index.js';
-import { CommandError } from '../tool/command-error.js';
-import { fileProblem } from '../tool/file-problem.js';
+import type { Progress } from '../../base/platform/index.ts';
+import { FileBoltSource } from '../../host/node/fs/bolt-source.ts';
+import { isLmdbFileStart } from '../../host/node/lmdb/check.ts';
+import { skipOptimizerFor } from '../../host/node/runtime/optimizer.ts';
+import { BoltFile, CorruptBoltError } from '../../store/bolt/index.ts';
+import { SnapshotError } from '../../store/formats/index.ts';
+import { CommandError } from '../tool/command-error.ts';
+import { fileProblem } from '../tool/file-problem.ts';
 
 const HASH_BYTES = 32;
 /** Databases are whole pages, and pages multiples of this: what remains is a hash or damage. */

@@ -9,11 +9,11 @@
  *
  * All functions leave their arguments alone; a refused change has no effect.
  */
-import type { ConfChangeStep } from '../conf-change.js';
-import type { ConfState, NodeId } from '../entry.js';
-import type { Progress } from '../progress/progress.js';
-import type { TrackedNodes } from '../progress/tracker.js';
-import { assertConfState, sortedIds } from './conf-state.js';
+import type { ConfChangeStep } from '../conf-change.ts';
+import type { ConfState, NodeId } from '../entry.ts';
+import type { Progress } from '../progress/progress.ts';
+import type { TrackedNodes } from '../progress/tracker.ts';
+import { assertConfState, sortedIds } from './conf-state.ts';
 
 export type ConfChangeError =
   | 'removed all voters'

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AssertionError, EMPTY_BYTES, MalformedError } from '../../base/stdx/index.js';
-import type { ConfChange } from '../conf-change.js';
-import { EntryKind } from '../entry.js';
-import { decodeConfChange, encodeConfChange } from './codec.js';
+import { AssertionError, EMPTY_BYTES, MalformedError } from '../../base/stdx/index.ts';
+import type { ConfChange } from '../conf-change.ts';
+import { EntryKind } from '../entry.ts';
+import { decodeConfChange, encodeConfChange } from './codec.ts';
 
 const CHANGES: readonly ConfChange[] = [
   { transition: 'auto', changes: [], context: EMPTY_BYTES },

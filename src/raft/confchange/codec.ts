@@ -4,9 +4,9 @@
  * change {1 transition, 2 changes {1 type, 2 node}, 3 context}. A V2 change with no fields set is empty, and
  * means: leave the joint configuration.
  */
-import { assert, ByteReader, ByteWriter, EMPTY_BYTES, MalformedError } from '../../base/stdx/index.js';
-import type { ConfChange, ConfChangeStep, ConfChangeTransition, ConfChangeType } from '../conf-change.js';
-import { EntryKind } from '../entry.js';
+import { assert, ByteReader, ByteWriter, EMPTY_BYTES, MalformedError } from '../../base/stdx/index.ts';
+import type { ConfChange, ConfChangeStep, ConfChangeTransition, ConfChangeType } from '../conf-change.ts';
+import { EntryKind } from '../entry.ts';
 
 const TYPES: readonly ConfChangeType[] = ['add-voter', 'remove', 'update', 'add-learner'];
 const TRANSITIONS: readonly ConfChangeTransition[] = ['auto', 'implicit', 'explicit'];

@@ -1,5 +1,5 @@
-import { assert } from '../../base/stdx/index.js';
-import type { ConfState, NodeId } from '../entry.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { ConfState, NodeId } from '../entry.ts';
 
 export const compareIds = (a: NodeId, b: NodeId): number => (a < b ? -1 : a > b ? 1 : 0);
 

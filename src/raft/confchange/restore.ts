@@ -1,10 +1,10 @@
-import { assert } from '../../base/stdx/index.js';
-import type { ConfChangeStep, ConfChangeType } from '../conf-change.js';
-import type { ConfState, NodeId } from '../entry.js';
-import { EMPTY_CONF_STATE } from '../entry.js';
-import type { ChangeResult, Configuration } from './changer.js';
-import { enterJoint, simpleChange } from './changer.js';
-import { sameConfState } from './conf-state.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { ConfChangeStep, ConfChangeType } from '../conf-change.ts';
+import type { ConfState, NodeId } from '../entry.ts';
+import { EMPTY_CONF_STATE } from '../entry.ts';
+import type { ChangeResult, Configuration } from './changer.ts';
+import { enterJoint, simpleChange } from './changer.ts';
+import { sameConfState } from './conf-state.ts';
 
 const steps = (type: ConfChangeType, ids: readonly NodeId[]): ConfChangeStep[] =>
   ids.map((nodeId) => ({ type, nodeId }));

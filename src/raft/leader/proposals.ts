@@ -1,16 +1,16 @@
 /** How a leader takes proposals into its log (thesis 3.5). */
 
-import { EMPTY_BYTES, MalformedError } from '../../base/stdx/index.js';
-import type { ConfChange } from '../conf-change.js';
-import { isLeaveJoint } from '../conf-change.js';
-import { decodeConfChange } from '../confchange/codec.js';
-import type { RaftCore } from '../core.js';
-import type { Entry } from '../entry.js';
-import { EntryKind, NOBODY } from '../entry.js';
-import type { StepResult } from '../event.js';
-import type { ProposedEntry } from '../message.js';
-import type { ConfChangeRefusal } from '../trace.js';
-import { broadcastAppend } from './replication.js';
+import { EMPTY_BYTES, MalformedError } from '../../base/stdx/index.ts';
+import type { ConfChange } from '../conf-change.ts';
+import { isLeaveJoint } from '../conf-change.ts';
+import { decodeConfChange } from '../confchange/codec.ts';
+import type { RaftCore } from '../core.ts';
+import type { Entry } from '../entry.ts';
+import { EntryKind, NOBODY } from '../entry.ts';
+import type { StepResult } from '../event.ts';
+import type { ProposedEntry } from '../message.ts';
+import type { ConfChangeRefusal } from '../trace.ts';
+import { broadcastAppend } from './replication.ts';
 
 const NO_OP: ProposedEntry = { kind: EntryKind.NORMAL, data: EMPTY_BYTES };
 

@@ -1,8 +1,8 @@
 /** The leader's side of linearizable reads (thesis 6.4); see `reads/read-queue.ts` for the rounds. */
-import type { RaftCore } from '../core.js';
-import type { NodeId } from '../entry.js';
-import { NOBODY } from '../entry.js';
-import { confirmRead } from '../reads/respond.js';
+import type { RaftCore } from '../core.ts';
+import type { NodeId } from '../entry.ts';
+import { NOBODY } from '../entry.ts';
+import { confirmRead } from '../reads/respond.ts';
 
 /**
  * The lease: check-quorum deposes a leader that a quorum could replace, as long as clocks run alike (thesis 6.4.1). A

@@ -1,10 +1,10 @@
 /** A leader's messages to the others: entries, snapshots, heartbeats (thesis 3.5, 5.3); and when an entry is committed. */
-import { assert } from '../../base/stdx/index.js';
-import type { RaftCore } from '../core.js';
-import type { Entry, NodeId } from '../entry.js';
-import { PROBES_DUE_MAX } from '../limits.js';
-import type { Snapshot } from '../message.js';
-import type { Progress } from '../progress/progress.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { RaftCore } from '../core.ts';
+import type { Entry, NodeId } from '../entry.ts';
+import { PROBES_DUE_MAX } from '../limits.ts';
+import type { Snapshot } from '../message.ts';
+import type { Progress } from '../progress/progress.ts';
 
 function payloadBytes(entries: readonly Entry[]): number {
   let bytes = 0;

@@ -2,8 +2,8 @@
  * Consecutive entries as numbers instead of objects. An entry and the view of its bytes are two objects, which the garbage
  * collector would copy twice and mark again and again for as long as the log keeps them.
  */
-import type { ByteQueue } from '../../base/stdx/index.js';
-import type { Entry, EntryKind } from '../entry.js';
+import type { ByteQueue } from '../../base/stdx/index.ts';
+import type { Entry, EntryKind } from '../entry.ts';
 
 const TERM = 0;
 const KIND = 1;

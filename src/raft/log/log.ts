@@ -6,14 +6,14 @@
  * `committed` is known to be durable on a quorum; up to `applying` entries were handed out to be applied; up to `applied`
  * the state machine has reported them. Entries at or below `committed` never change.
  */
-import { assert } from '../../base/stdx/index.js';
-import type { Entry } from '../entry.js';
-import type { Snapshot } from '../message.js';
-import type { LogPointers, LogPosition } from '../trace.js';
-import { entryBytes } from './entry-bytes.js';
-import type { LogStorage } from './storage.js';
-import type { StableResult } from './unstable.js';
-import { Unstable } from './unstable.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { Entry } from '../entry.ts';
+import type { Snapshot } from '../message.ts';
+import type { LogPointers, LogPosition } from '../trace.ts';
+import { entryBytes } from './entry-bytes.ts';
+import type { LogStorage } from './storage.ts';
+import type { StableResult } from './unstable.ts';
+import { Unstable } from './unstable.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AssertionError, EMPTY_BYTES, Prng } from '../../base/stdx/index.js';
-import type { Entry } from '../entry.js';
-import { EMPTY_CONF_STATE, EntryKind } from '../entry.js';
-import { ENTRY_OVERHEAD_BYTES } from '../limits.js';
-import { MemoryStorage } from './memory-storage.js';
+import { AssertionError, EMPTY_BYTES, Prng } from '../../base/stdx/index.ts';
+import type { Entry } from '../entry.ts';
+import { EMPTY_CONF_STATE, EntryKind } from '../entry.ts';
+import { ENTRY_OVERHEAD_BYTES } from '../limits.ts';
+import { MemoryStorage } from './memory-storage.ts';
 
 const entry = (index: number, term: number, bytes = 0): Entry => ({
   index,

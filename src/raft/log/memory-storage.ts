@@ -1,10 +1,10 @@
-import { assert, ByteQueue } from '../../base/stdx/index.js';
-import type { ConfState, Entry, HardState } from '../entry.js';
-import { EMPTY_CONF_STATE, EMPTY_HARD_STATE } from '../entry.js';
-import type { Snapshot } from '../message.js';
-import { entryBytes } from './entry-bytes.js';
-import { EntryRun } from './entry-run.js';
-import type { LogStorage } from './storage.js';
+import { assert, ByteQueue } from '../../base/stdx/index.ts';
+import type { ConfState, Entry, HardState } from '../entry.ts';
+import { EMPTY_CONF_STATE, EMPTY_HARD_STATE } from '../entry.ts';
+import type { Snapshot } from '../message.ts';
+import { entryBytes } from './entry-bytes.ts';
+import { EntryRun } from './entry-run.ts';
+import type { LogStorage } from './storage.ts';
 
 /**
  * Entries per run: enough to make a run's overhead negligible, and far fewer than arrive between two garbage

@@ -1,5 +1,5 @@
-import type { ConfState, Entry, HardState } from '../entry.js';
-import type { Snapshot } from '../message.js';
+import type { ConfState, Entry, HardState } from '../entry.ts';
+import type { Snapshot } from '../message.ts';
 
 /**
  * The stable part of the log as raft reads it. All calls return immediately from memory or the page cache.

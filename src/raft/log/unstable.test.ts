@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
-import type { Entry } from '../entry.js';
-import { EMPTY_CONF_STATE, EntryKind } from '../entry.js';
-import { Unstable } from './unstable.js';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
+import type { Entry } from '../entry.ts';
+import { EMPTY_CONF_STATE, EntryKind } from '../entry.ts';
+import { Unstable } from './unstable.ts';
 
 const entry = (index: number, term: number): Entry => ({
   index,

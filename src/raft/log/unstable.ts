@@ -10,10 +10,10 @@
  * Invariants: `offset <= inProgressEnd <= offset + entries.length`; `entries[i].index === offset + i`; a snapshot is
  * pending only with `offset > snapshot.index`.
  */
-import { assert } from '../../base/stdx/index.js';
-import type { Entry } from '../entry.js';
-import type { Snapshot } from '../message.js';
-import type { LogPosition } from '../trace.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { Entry } from '../entry.ts';
+import type { Snapshot } from '../message.ts';
+import type { LogPosition } from '../trace.ts';
 
 /** The outcome of adding entries, for the trace. */
 export type UnstableAppend = 'extended' | 'replaced' | 'truncated';

@@ -1,4 +1,4 @@
-import { assert } from '../../base/stdx/index.js';
+import { assert } from '../../base/stdx/index.ts';
 
 /** Freed slots are reclaimed once this many have gathered and they are the larger half. */
 const FREED_MIN = 64;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AssertionError } from '../../base/stdx/index.js';
-import { Inflights } from './inflights.js';
-import { Progress } from './progress.js';
+import { AssertionError } from '../../base/stdx/index.ts';
+import { Inflights } from './inflights.ts';
+import { Progress } from './progress.ts';
 
 test('the window is full by messages or by bytes, and an ack frees all it covers', () => {
   const window = new Inflights(3, 100);

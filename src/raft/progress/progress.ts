@@ -11,10 +11,10 @@
  * Invariants: `match < next`; everything up to `match` is durable there and equals the leader's log; in probe and
  * snapshot the window is empty; `pendingSnapshot > 0` only in snapshot.
  */
-import { assert } from '../../base/stdx/index.js';
-import type { NodeId } from '../entry.js';
-import type { ProgressState, ProgressStatus } from '../status.js';
-import type { Inflights } from './inflights.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { NodeId } from '../entry.ts';
+import type { ProgressState, ProgressStatus } from '../status.ts';
+import type { Inflights } from './inflights.ts';
 
 export class Progress {
   readonly id: NodeId;

@@ -1,12 +1,12 @@
 /** The configuration in force, with the progress of each of its members and the votes of the present election. */
-import { assert } from '../../base/stdx/index.js';
-import { compareIds } from '../confchange/conf-state.js';
-import type { ConfState, NodeId } from '../entry.js';
-import { jointIndex, jointVote } from '../quorum/joint.js';
-import type { VoteResult } from '../quorum/majority.js';
-import { majorityVote } from '../quorum/majority.js';
-import { Inflights } from './inflights.js';
-import { Progress } from './progress.js';
+import { assert } from '../../base/stdx/index.ts';
+import { compareIds } from '../confchange/conf-state.ts';
+import type { ConfState, NodeId } from '../entry.ts';
+import { jointIndex, jointVote } from '../quorum/joint.ts';
+import type { VoteResult } from '../quorum/majority.ts';
+import { majorityVote } from '../quorum/majority.ts';
+import { Inflights } from './inflights.ts';
+import { Progress } from './progress.ts';
 
 export interface VoteTally {
   readonly granted: number;

@@ -1,6 +1,6 @@
 /** Joint consensus (thesis 4.3): while two configurations are in force, whatever is decided needs both majorities. */
-import type { VoteResult } from './majority.js';
-import { majorityIndex } from './majority.js';
+import type { VoteResult } from './majority.ts';
+import { majorityIndex } from './majority.ts';
 
 /** The highest index that is committed in both halves. Sorts its arguments. */
 export function jointIndex(incoming: number[], outgoing: number[]): number {

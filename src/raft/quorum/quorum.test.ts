@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../base/stdx/index.js';
-import { jointIndex, jointVote } from './joint.js';
-import type { VoteResult } from './majority.js';
-import { majorityIndex, majorityVote } from './majority.js';
+import { Prng } from '../../base/stdx/index.ts';
+import { jointIndex, jointVote } from './joint.ts';
+import type { VoteResult } from './majority.ts';
+import { majorityIndex, majorityVote } from './majority.ts';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 20260);
 const ROUNDS = 50_000;

@@ -7,10 +7,10 @@
  * every earlier one. Since a number is never used twice in a term and responses of other terms are dropped,
  * an old response cannot release a new read.
  */
-import { assert } from '../../base/stdx/index.js';
-import type { NodeId } from '../entry.js';
-import { WAITING_READS_MAX } from '../limits.js';
-import type { ReadState } from '../update.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { NodeId } from '../entry.ts';
+import { WAITING_READS_MAX } from '../limits.ts';
+import type { ReadState } from '../update.ts';
 
 /** A read this leader was asked to confirm. */
 export interface WaitingRead {

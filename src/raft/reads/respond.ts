@@ -1,5 +1,5 @@
-import type { RaftCore } from '../core.js';
-import type { NodeId } from '../entry.js';
+import type { RaftCore } from '../core.ts';
+import type { NodeId } from '../entry.ts';
 
 /** The read of `from` may go ahead at `index`. */
 export function confirmRead(raft: RaftCore, from: NodeId, context: bigint, index: number): void {

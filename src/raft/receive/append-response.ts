@@ -1,9 +1,9 @@
-import type { RaftCore } from '../core.js';
-import { releasePostponedReads } from '../leader/reads.js';
-import { broadcastAppend, maybeCommit, maybeSendAppend } from '../leader/replication.js';
-import type { AppendResponseMessage } from '../message.js';
-import type { Progress } from '../progress/progress.js';
-import { sendTimeoutNow } from '../roles/transfer.js';
+import type { RaftCore } from '../core.ts';
+import { releasePostponedReads } from '../leader/reads.ts';
+import { broadcastAppend, maybeCommit, maybeSendAppend } from '../leader/replication.ts';
+import type { AppendResponseMessage } from '../message.ts';
+import type { Progress } from '../progress/progress.ts';
+import { sendTimeoutNow } from '../roles/transfer.ts';
 
 function receiveRejection(raft: RaftCore, from: Progress, message: AppendResponseMessage): void {
   const { log, id, term } = raft;

@@ -1,7 +1,7 @@
-import { assert } from '../../base/stdx/index.js';
-import type { RaftCore } from '../core.js';
-import type { Entry } from '../entry.js';
-import type { AppendMessage } from '../message.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { RaftCore } from '../core.ts';
+import type { Entry } from '../entry.ts';
+import type { AppendMessage } from '../message.ts';
 
 /** Acknowledges the append up to `index`. */
 function respond(raft: RaftCore, to: AppendMessage, index: number): void {

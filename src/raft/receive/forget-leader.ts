@@ -1,6 +1,6 @@
-import type { RaftCore } from '../core.js';
-import { NOBODY } from '../entry.js';
-import { setLeader } from '../roles/transition.js';
+import type { RaftCore } from '../core.ts';
+import { NOBODY } from '../entry.ts';
+import { setLeader } from '../roles/transition.ts';
 
 /** A follower that learns that its leader is gone may grant votes at once, without waiting for its time-out. */
 export function forgetLeader(raft: RaftCore): void {

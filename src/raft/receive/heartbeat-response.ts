@@ -1,7 +1,7 @@
-import type { RaftCore } from '../core.js';
-import { releaseConfirmedReads } from '../leader/reads.js';
-import { maybeSendAppend } from '../leader/replication.js';
-import type { HeartbeatResponseMessage } from '../message.js';
+import type { RaftCore } from '../core.ts';
+import { releaseConfirmedReads } from '../leader/reads.ts';
+import { maybeSendAppend } from '../leader/replication.ts';
+import type { HeartbeatResponseMessage } from '../message.ts';
 
 /**
  * The follower is reachable, so lost appends may be resent. The response also counts toward its read round.

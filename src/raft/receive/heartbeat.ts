@@ -1,5 +1,5 @@
-import type { RaftCore } from '../core.js';
-import type { HeartbeatMessage } from '../message.js';
+import type { RaftCore } from '../core.ts';
+import type { HeartbeatMessage } from '../message.ts';
 
 /** The leader is alive; what it says is committed is known to be here. */
 export function receiveHeartbeat(raft: RaftCore, message: HeartbeatMessage): void {

@@ -1,8 +1,8 @@
-import type { RaftCore } from '../core.js';
-import { NOBODY } from '../entry.js';
-import type { StepResult } from '../event.js';
-import { proposeAsLeader } from '../leader/proposals.js';
-import type { BatchSerial, ProposedEntry, ProposeMessage } from '../message.js';
+import type { RaftCore } from '../core.ts';
+import { NOBODY } from '../entry.ts';
+import type { StepResult } from '../event.ts';
+import { proposeAsLeader } from '../leader/proposals.ts';
+import type { BatchSerial, ProposedEntry, ProposeMessage } from '../message.ts';
 
 function drop(raft: RaftCore, reason: 'no-leader' | 'forwarding-disabled'): StepResult {
   raft.trace?.({ kind: 'proposal-dropped', id: raft.id, term: raft.term, reason });

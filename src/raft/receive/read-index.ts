@@ -1,9 +1,9 @@
-import type { RaftCore } from '../core.js';
-import { NOBODY } from '../entry.js';
-import type { StepResult } from '../event.js';
-import { readAsLeader } from '../leader/reads.js';
-import type { ReadIndexMessage, ReadIndexResponseMessage } from '../message.js';
-import { refuseRead } from '../reads/respond.js';
+import type { RaftCore } from '../core.ts';
+import { NOBODY } from '../entry.ts';
+import type { StepResult } from '../event.ts';
+import { readAsLeader } from '../leader/reads.ts';
+import type { ReadIndexMessage, ReadIndexResponseMessage } from '../message.ts';
+import { refuseRead } from '../reads/respond.ts';
 
 /** This node wants a read index: it confirms one as leader, or asks the leader (thesis 6.4). */
 export function requestReadIndex(raft: RaftCore, context: bigint): StepResult {

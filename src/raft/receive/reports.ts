@@ -1,6 +1,6 @@
 /** The transport's reports to a leader about its followers. */
-import type { RaftCore } from '../core.js';
-import type { NodeId } from '../entry.js';
+import type { RaftCore } from '../core.ts';
+import type { NodeId } from '../entry.ts';
 
 /** The last message to `peer` was lost, so further streaming would only widen the gap. */
 export function reportUnreachable(raft: RaftCore, peer: NodeId): void {

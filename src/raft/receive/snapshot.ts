@@ -1,10 +1,10 @@
-import { assert } from '../../base/stdx/index.js';
-import { sameConfState } from '../confchange/conf-state.js';
-import { restoreConfiguration } from '../confchange/restore.js';
-import type { RaftCore } from '../core.js';
-import type { Snapshot, SnapshotMessage } from '../message.js';
-import { switchConfiguration } from '../reconfigure.js';
-import type { TraceEvent } from '../trace.js';
+import { assert } from '../../base/stdx/index.ts';
+import { sameConfState } from '../confchange/conf-state.ts';
+import { restoreConfiguration } from '../confchange/restore.ts';
+import type { RaftCore } from '../core.ts';
+import type { Snapshot, SnapshotMessage } from '../message.ts';
+import { switchConfiguration } from '../reconfigure.ts';
+import type { TraceEvent } from '../trace.ts';
 
 type IgnoreReason = Extract<TraceEvent, { kind: 'snapshot-ignored' }>['reason'];
 

@@ -1,9 +1,9 @@
-import type { RaftCore } from '../core.js';
-import type { NodeId } from '../entry.js';
-import { NOBODY } from '../entry.js';
-import { maybeSendAppend } from '../leader/replication.js';
-import { abortTransfer, sendTimeoutNow } from '../roles/transfer.js';
-import type { TraceEvent } from '../trace.js';
+import type { RaftCore } from '../core.ts';
+import type { NodeId } from '../entry.ts';
+import { NOBODY } from '../entry.ts';
+import { maybeSendAppend } from '../leader/replication.ts';
+import { abortTransfer, sendTimeoutNow } from '../roles/transfer.ts';
+import type { TraceEvent } from '../trace.ts';
 
 type IgnoreReason = Extract<TraceEvent, { kind: 'transfer-ignored' }>['reason'];
 

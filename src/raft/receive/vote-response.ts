@@ -1,7 +1,7 @@
-import { must } from '../../base/stdx/index.js';
-import type { RaftCore } from '../core.js';
-import { countVote } from '../election.js';
-import type { VoteResponseMessage } from '../message.js';
+import { must } from '../../base/stdx/index.ts';
+import type { RaftCore } from '../core.ts';
+import { countVote } from '../election.ts';
+import type { VoteResponseMessage } from '../message.ts';
 
 /**
  * A response counts only in the kind of campaign that requested it, so a candidate ignores late pre-votes.

@@ -1,7 +1,7 @@
-import { must } from '../../base/stdx/index.js';
-import type { RaftCore } from '../core.js';
-import { NOBODY } from '../entry.js';
-import type { VoteMessage } from '../message.js';
+import { must } from '../../base/stdx/index.ts';
+import type { RaftCore } from '../core.ts';
+import { NOBODY } from '../entry.ts';
+import type { VoteMessage } from '../message.ts';
 
 /** Refuses, and lets a candidate that still counts on this node know what has been committed since. */
 export function rejectVote(raft: RaftCore, message: VoteMessage): void {

@@ -1,8 +1,8 @@
 /** Handing over the leadership (thesis 3.10): catch the target up, then ask it to campaign at once. */
-import type { RaftCore } from '../core.js';
-import type { NodeId } from '../entry.js';
-import { NOBODY } from '../entry.js';
-import type { TraceEvent } from '../trace.js';
+import type { RaftCore } from '../core.ts';
+import type { NodeId } from '../entry.ts';
+import { NOBODY } from '../entry.ts';
+import type { TraceEvent } from '../trace.ts';
 
 export type TransferAbortReason = Extract<TraceEvent, { kind: 'transfer-aborted' }>['reason'];
 

@@ -2,14 +2,14 @@
  * How a node changes its role (thesis figure 3.3). Every change but that to pre-candidate starts afresh:
  * time-outs are redrawn, votes, progress and pending transfer are forgotten, waiting reads are dropped.
  */
-import { assert } from '../../base/stdx/index.js';
-import type { RaftCore } from '../core.js';
-import type { NodeId } from '../entry.js';
-import { NOBODY } from '../entry.js';
-import { dropReads } from '../reads/respond.js';
-import type { RoleReason } from '../trace.js';
-import type { Role } from '../update.js';
-import { abortTransfer } from './transfer.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { RaftCore } from '../core.ts';
+import type { NodeId } from '../entry.ts';
+import { NOBODY } from '../entry.ts';
+import { dropReads } from '../reads/respond.ts';
+import type { RoleReason } from '../trace.ts';
+import type { Role } from '../update.ts';
+import { abortTransfer } from './transfer.ts';
 
 /** Notes the leader. Reads forwarded to another one are reported as dropped. */
 export function setLeader(raft: RaftCore, leader: NodeId): void {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster } from '../../../tests/support/fixtures/raft/simulation/cluster.js';
-import { emptyCounts } from '../../../tests/support/fixtures/raft/simulation/safety.js';
+import { Cluster } from '../../../tests/support/fixtures/raft/simulation/cluster.ts';
+import { emptyCounts } from '../../../tests/support/fixtures/raft/simulation/safety.ts';
 
 /** `QUOIN_RAFT_SEEDS=from..to` (or one number) replaces the seeds, `QUOIN_RAFT_STEPS` the length of a run. */
 const STEPS = Number(process.env['QUOIN_RAFT_STEPS'] ?? 3000);

@@ -5,17 +5,17 @@
  * keeps is bounded, and when the connection is gone every call has ended and no timer is left. A second, concurrent
  * connection must be served throughout.
  */
-import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
+import { ManualClock } from '../../../tests/support/fixtures/manual-clock.ts';
 import {
   clientConversation,
   mutate,
   serverConversation,
-} from '../../../tests/support/fixtures/transport/fuzz-conversation.js';
-import { MemoryStream } from '../../../tests/support/fixtures/transport/memory-stream.js';
-import { RawPeer } from '../../../tests/support/fixtures/transport/raw-peer.js';
-import { ServerFixture } from '../../../tests/support/fixtures/transport/server-fixture.js';
-import { assert, concatBytes, type Prng } from '../../base/stdx/index.js';
-import { ClientConnection } from './grpc/client-connection.js';
+} from '../../../tests/support/fixtures/transport/fuzz-conversation.ts';
+import { MemoryStream } from '../../../tests/support/fixtures/transport/memory-stream.ts';
+import { RawPeer } from '../../../tests/support/fixtures/transport/raw-peer.ts';
+import { ServerFixture } from '../../../tests/support/fixtures/transport/server-fixture.ts';
+import { assert, concatBytes, type Prng } from '../../base/stdx/index.ts';
+import { ClientConnection } from './grpc/client-connection.ts';
 
 const HELLO = Uint8Array.of(104, 105);
 const UNREAD_BYTES_MAX = 40_000_000;

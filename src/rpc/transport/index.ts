@@ -7,7 +7,7 @@
  * share. Start with `grpc/call.ts`, which is what a handler sees, and then read `grpc/server-connection.ts` and
  * `http2/connection.ts`.
  */
-export { Status } from '../../base/stdx/index.js';
+export { Status } from '../../base/stdx/index.ts';
 export type {
   CallSource,
   CallTrace,
@@ -18,24 +18,24 @@ export type {
   StreamCall,
   StreamHandler,
   UnaryHandler,
-} from './grpc/call.js';
-export { CallCounters, type ClientCounter, type MethodCounters } from './grpc/call-counters.js';
-export type { OutcomeTimes } from './grpc/call-times.js';
-export type { ClientCall, ClientStream, UnaryDone } from './grpc/client-call.js';
-export { ClientConnection } from './grpc/client-connection.js';
-export type { ClientOptions } from './grpc/client-options.js';
-export type { HttpCall, HttpCallHandler } from './grpc/http-call.js';
-export { OPEN_ENDED_CALL_BYTES, RECV_MESSAGE_BYTES_DEFAULT, SMALL_REQUEST_BYTES_MAX } from './grpc/limits.js';
-export type { Metadata } from './grpc/metadata.js';
-export { ServerConnection, type ShouldLeave } from './grpc/server-connection.js';
-export type { ServerKeepaliveOptions, ServerOptions } from './grpc/server-options.js';
-export { type SlowCallObserver, SlowCalls, type TimedCall } from './grpc/slow-calls.js';
-export { TIMEOUT_UNIT_MS } from './grpc/timeout.js';
-export { WriteProgress } from './grpc/write-progress.js';
-export { type ResponseHandlers, ResponseReader } from './http1/response-reader.js';
-export { refusalFrames } from './http2/control-frames.js';
-export { type Flushable, FlushQueue } from './http2/flush-queue.js';
-export type { KeepaliveOptions } from './http2/keepalive.js';
-export { SHARED_PIECE_BYTES, SharedPiece } from './http2/shared-piece.js';
-export { type Claim, Intake, UNGRANTED_MESSAGE_BYTES_MAX } from './intake.js';
-export { type Outlet, UnsentBytes } from './unsent-bytes.js';
+} from './grpc/call.ts';
+export { CallCounters, type ClientCounter, type MethodCounters } from './grpc/call-counters.ts';
+export type { OutcomeTimes } from './grpc/call-times.ts';
+export type { ClientCall, ClientStream, UnaryDone } from './grpc/client-call.ts';
+export { ClientConnection } from './grpc/client-connection.ts';
+export type { ClientOptions } from './grpc/client-options.ts';
+export type { HttpCall, HttpCallHandler } from './grpc/http-call.ts';
+export { OPEN_ENDED_CALL_BYTES, RECV_MESSAGE_BYTES_DEFAULT, SMALL_REQUEST_BYTES_MAX } from './grpc/limits.ts';
+export type { Metadata } from './grpc/metadata.ts';
+export { ServerConnection, type ShouldLeave } from './grpc/server-connection.ts';
+export type { ServerKeepaliveOptions, ServerOptions } from './grpc/server-options.ts';
+export { type SlowCallObserver, SlowCalls, type TimedCall } from './grpc/slow-calls.ts';
+export { TIMEOUT_UNIT_MS } from './grpc/timeout.ts';
+export { WriteProgress } from './grpc/write-progress.ts';
+export { type ResponseHandlers, ResponseReader } from './http1/response-reader.ts';
+export { refusalFrames } from './http2/control-frames.ts';
+export { type Flushable, FlushQueue } from './http2/flush-queue.ts';
+export type { KeepaliveOptions } from './http2/keepalive.ts';
+export { SHARED_PIECE_BYTES, SharedPiece } from './http2/shared-piece.ts';
+export { type Claim, Intake, UNGRANTED_MESSAGE_BYTES_MAX } from './intake.ts';
+export { type Outlet, UnsentBytes } from './unsent-bytes.ts';

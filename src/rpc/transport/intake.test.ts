@@ -1,17 +1,17 @@
 /** Clients and a server with little memory, joined in memory. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
-import { type EchoLog, testOptions } from '../../../tests/support/fixtures/transport/echo-service.js';
-import { MemoryStream, settle } from '../../../tests/support/fixtures/transport/memory-stream.js';
-import { grpcMessage } from '../../../tests/support/fixtures/transport/raw-peer.js';
-import { ServerFixture } from '../../../tests/support/fixtures/transport/server-fixture.js';
-import { EMPTY_BYTES, equalBytes, Prng } from '../../base/stdx/index.js';
-import { ClientConnection } from './grpc/client-connection.js';
-import { ServerConnection } from './grpc/server-connection.js';
-import { FrameType } from './http2/frame.js';
-import { Intake } from './intake.js';
-import { UnsentBytes } from './unsent-bytes.js';
+import { ManualClock } from '../../../tests/support/fixtures/manual-clock.ts';
+import { type EchoLog, testOptions } from '../../../tests/support/fixtures/transport/echo-service.ts';
+import { MemoryStream, settle } from '../../../tests/support/fixtures/transport/memory-stream.ts';
+import { grpcMessage } from '../../../tests/support/fixtures/transport/raw-peer.ts';
+import { ServerFixture } from '../../../tests/support/fixtures/transport/server-fixture.ts';
+import { EMPTY_BYTES, equalBytes, Prng } from '../../base/stdx/index.ts';
+import { ClientConnection } from './grpc/client-connection.ts';
+import { ServerConnection } from './grpc/server-connection.ts';
+import { FrameType } from './http2/frame.ts';
+import { Intake } from './intake.ts';
+import { UnsentBytes } from './unsent-bytes.ts';
 
 const MB = 1_000_000;
 const LATER = '/test.Echo/Later';

@@ -4,10 +4,10 @@
  * grant, within their flow-control windows. Those bytes count against a second allowance, the burst, and a call is
  * refused if they exceed it (docs/decisions/0013-fair-shares.md).
  */
-import type { Clock } from '../../base/platform/index.js';
-import { assert } from '../../base/stdx/index.js';
-import { InflationTurns } from './grpc/inflation-turns.js';
-import { WindowShares } from './window-shares.js';
+import type { Clock } from '../../base/platform/index.ts';
+import { assert } from '../../base/stdx/index.ts';
+import { InflationTurns } from './grpc/inflation-turns.ts';
+import { WindowShares } from './window-shares.ts';
 
 /** A message up to this size, which is one frame of HTTP/2, needs no grant. */
 export const UNGRANTED_MESSAGE_BYTES_MAX = 16_384;

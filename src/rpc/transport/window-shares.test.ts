@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
-import { WindowShares } from './window-shares.js';
+import { ManualClock } from '../../../tests/support/fixtures/manual-clock.ts';
+import { WindowShares } from './window-shares.ts';
 
 const MIB = 1024 * 1024;
 

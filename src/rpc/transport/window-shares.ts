@@ -2,14 +2,14 @@
  * Sizes the windows of a server's connections. Credit cannot be taken back, so what all of them may send without asking
  * must fit the memory that there is for it.
  */
-import type { Clock } from '../../base/platform/index.js';
+import type { Clock } from '../../base/platform/index.ts';
 import {
   CONNECTION_WINDOW_BYTES,
   NARROW_STREAM_WINDOW_BYTES,
   STREAM_WINDOW_BYTES,
   WINDOW_BYTES_DEFAULT,
-} from './http2/limits.js';
-import type { WindowSizer } from './http2/receive-windows.js';
+} from './http2/limits.ts';
+import type { WindowSizer } from './http2/receive-windows.ts';
 
 /** The memory holds the smallest windows of this many connections, or the windows of half as many streams. */
 const WINDOWS_MAX = 576;

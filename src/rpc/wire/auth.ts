@@ -1,6 +1,6 @@
 /** authpb: users, roles and permissions. */
-import { bool, bytes, type EnumType, enumeration, message, repeated, string } from './field.js';
-import { MessageType } from './message.js';
+import { bool, bytes, type EnumType, enumeration, message, repeated, string } from './field.ts';
+import { MessageType } from './message.ts';
 
 export interface UserAddOptions {
   /** The user can log in by certificate only. */

@@ -1,5 +1,5 @@
 /** How a member and a proxy tell a client that one of its watchers has lost its permission. */
-import { Status } from '../../base/stdx/index.js';
+import { Status } from '../../base/stdx/index.ts';
 
 /**
  * True for etcd's Go client, which alone states its version. It closes a cancelled watch without an error. But it opens a broken

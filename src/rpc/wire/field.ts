@@ -5,8 +5,8 @@
  * 64-bit integers come in two kinds. Revisions, counts, limits, terms and indexes stay far below 2^53 and are
  * `number`; ids (member, cluster, lease) use all 64 bits and are `bigint`.
  */
-import type { ByteReader, ByteWriter } from '../../base/stdx/index.js';
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
+import type { ByteReader, ByteWriter } from '../../base/stdx/index.ts';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
 
 /** How a value is written. Kinds up to {@link Kind.ENUM} are varints and may be packed when repeated. */
 export const Kind = {

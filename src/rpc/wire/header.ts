@@ -1,6 +1,6 @@
 /** etcdserverpb.ResponseHeader: the first field of nearly every response. */
-import { int64, uint64, uint64Id } from './field.js';
-import { MessageType } from './message.js';
+import { int64, uint64, uint64Id } from './field.ts';
+import { MessageType } from './message.ts';
 
 /** The member that responded, and the revision of its store. */
 export interface ResponseHeader {

@@ -6,20 +6,20 @@
  * that clients receive, and `replicated-request.ts` describes the data of a log entry. Start with `message.ts` and
  * `rpc-kv.ts`.
  */
-export { Permission, PermissionType, Role, User, UserAddOptions } from './auth.js';
-export { missesCancelReason, WATCHER_DENIED } from './denied-watchers.js';
-export type { Empty } from './empty.js';
-export { type EnumType, Kind, type MessageCodec } from './field.js';
-export { ResponseHeader } from './header.js';
-export { DeleteRangeRequestView } from './hot/delete-range-request.js';
-export { GuardedPutView } from './hot/guarded-put.js';
-export { HeaderEncoder } from './hot/header-encoder.js';
-export { PutRequestView } from './hot/put-request.js';
-export { RangeRequestView } from './hot/range-request.js';
-export { TxnKey } from './hot/txn-keys.js';
-export { decodeTxnRequest, decodeTxnRequestWithin } from './hot/txn-request.js';
-export { Event, EventType, KeyValue } from './kv.js';
-export { decodeTimeToLive, encodeLeaseKeys, LEASE_KEY_FIELD } from './lease-keys.js';
+export { Permission, PermissionType, Role, User, UserAddOptions } from './auth.ts';
+export { missesCancelReason, WATCHER_DENIED } from './denied-watchers.ts';
+export type { Empty } from './empty.ts';
+export { type EnumType, Kind, type MessageCodec } from './field.ts';
+export { ResponseHeader } from './header.ts';
+export { DeleteRangeRequestView } from './hot/delete-range-request.ts';
+export { GuardedPutView } from './hot/guarded-put.ts';
+export { HeaderEncoder } from './hot/header-encoder.ts';
+export { PutRequestView } from './hot/put-request.ts';
+export { RangeRequestView } from './hot/range-request.ts';
+export { TxnKey } from './hot/txn-keys.ts';
+export { decodeTxnRequest, decodeTxnRequestWithin } from './hot/txn-request.ts';
+export { Event, EventType, KeyValue } from './kv.ts';
+export { decodeTimeToLive, encodeLeaseKeys, LEASE_KEY_FIELD } from './lease-keys.ts';
 export {
   LeaseExpiry,
   LeaseFileRecord,
@@ -27,11 +27,11 @@ export {
   LeaseRenewals,
   LeaseRenewalTtls,
   LeaseTimes,
-} from './lease-messages.js';
-export { beginLength, endLength } from './length-prefix.js';
-export { MESSAGE_DEPTH_MAX } from './limits.js';
-export { isDefault, type MessageField, MessageType, writeValue } from './message.js';
-export { Reason, type Refusal } from './refusal.js';
+} from './lease-messages.ts';
+export { beginLength, endLength } from './length-prefix.ts';
+export { MESSAGE_DEPTH_MAX } from './limits.ts';
+export { isDefault, type MessageField, MessageType, writeValue } from './message.ts';
+export { Reason, type Refusal } from './refusal.ts';
 export {
   AS_OF_ENTRY,
   ClusterVersion,
@@ -42,7 +42,7 @@ export {
   ProtocolChange,
   StateHash,
   TokenIssue,
-} from './replicated-messages.js';
+} from './replicated-messages.ts';
 export {
   type Credentials,
   encodeReplicatedRequest,
@@ -51,9 +51,9 @@ export {
   readAuthRevision,
   replicatedRequestBytes,
   writeReplicatedRequest,
-} from './replicated-request.js';
-export { RequestKind } from './request-kind.js';
-export { etcdRequestBytes } from './request-size.js';
+} from './replicated-request.ts';
+export { RequestKind } from './request-kind.ts';
+export { etcdRequestBytes } from './request-size.ts';
 export {
   AuthDisableRequest,
   AuthDisableResponse,
@@ -89,7 +89,7 @@ export {
   AuthUserListResponse,
   AuthUserRevokeRoleRequest,
   AuthUserRevokeRoleResponse,
-} from './rpc-auth.js';
+} from './rpc-auth.ts';
 export {
   Member,
   MemberAddRequest,
@@ -102,8 +102,8 @@ export {
   MemberRemoveResponse,
   MemberUpdateRequest,
   MemberUpdateResponse,
-} from './rpc-cluster.js';
-export { asCondition, CONDITION_PATH, MemberCondition, MemberConflict } from './rpc-condition.js';
+} from './rpc-cluster.ts';
+export { asCondition, CONDITION_PATH, MemberCondition, MemberConflict } from './rpc-condition.ts';
 export {
   CampaignRequest,
   CampaignResponse,
@@ -114,7 +114,7 @@ export {
   ProclaimResponse,
   ResignRequest,
   ResignResponse,
-} from './rpc-election.js';
+} from './rpc-election.ts';
 export {
   HealthCheckRequest,
   HealthCheckResponse,
@@ -122,7 +122,7 @@ export {
   HealthListResponse,
   ServingStatus,
   StatusesEntry,
-} from './rpc-health.js';
+} from './rpc-health.ts';
 export {
   AutomaticAction,
   Child,
@@ -152,7 +152,7 @@ export {
   WatchedRange,
   WatchesRequest,
   WatchesResponse,
-} from './rpc-inspection.js';
+} from './rpc-inspection.ts';
 export {
   CompactionRequest,
   CompactionResponse,
@@ -172,7 +172,7 @@ export {
   SortTarget,
   TxnRequest,
   TxnResponse,
-} from './rpc-kv.js';
+} from './rpc-kv.ts';
 export {
   LeaseCheckpoint,
   LeaseCheckpointRequest,
@@ -188,8 +188,8 @@ export {
   LeaseStatus,
   LeaseTimeToLiveRequest,
   LeaseTimeToLiveResponse,
-} from './rpc-lease.js';
-export { LockRequest, LockResponse, UnlockRequest, UnlockResponse } from './rpc-lock.js';
+} from './rpc-lease.ts';
+export { LockRequest, LockResponse, UnlockRequest, UnlockResponse } from './rpc-lock.ts';
 export {
   AlarmAction,
   AlarmMember,
@@ -213,9 +213,9 @@ export {
   SnapshotResponse,
   StatusRequest,
   StatusResponse,
-} from './rpc-maintenance.js';
-export { CONSISTENCY_METADATA, RPC_METHODS, type RpcMethod, WRITE_PATHS } from './rpc-methods.js';
-export { RequestStep, SlowRequest } from './rpc-slow-requests.js';
+} from './rpc-maintenance.ts';
+export { CONSISTENCY_METADATA, RPC_METHODS, type RpcMethod, WRITE_PATHS } from './rpc-methods.ts';
+export { RequestStep, SlowRequest } from './rpc-slow-requests.ts';
 export {
   FilterType,
   WatchCancelRequest,
@@ -223,7 +223,7 @@ export {
   WatchProgressRequest,
   WatchRequest,
   WatchResponse,
-} from './rpc-watch.js';
-export { WIRE_LENGTH } from './tag.js';
-export { API_VERSION, QUOIN_VERSION } from './version.js';
-export { endIdleWatchStream } from './watch-end.js';
+} from './rpc-watch.ts';
+export { WIRE_LENGTH } from './tag.ts';
+export { API_VERSION, QUOIN_VERSION } from './version.ts';
+export { endIdleWatchStream } from './watch-end.ts';

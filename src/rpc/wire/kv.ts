@@ -1,6 +1,6 @@
 /** mvccpb: what the store holds and what a watch delivers. */
-import { bytes, type EnumType, enumeration, int64, int64Id, message } from './field.js';
-import { MessageType } from './message.js';
+import { bytes, type EnumType, enumeration, int64, int64Id, message } from './field.ts';
+import { MessageType } from './message.ts';
 
 /** One key at one revision. A deletion has `key` and `modRevision` alone. */
 export interface KeyValue {

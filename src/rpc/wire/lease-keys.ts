@@ -2,8 +2,8 @@
  * The keys in a LeaseTimeToLiveResponse. There may be a million, so they are passed on encoded, as
  * consecutive fields.
  */
-import { ByteReader, ByteWriter, copyOf, MalformedError } from '../../base/stdx/index.js';
-import { LeaseTimeToLiveResponse } from './rpc-lease.js';
+import { ByteReader, ByteWriter, copyOf, MalformedError } from '../../base/stdx/index.ts';
+import { LeaseTimeToLiveResponse } from './rpc-lease.ts';
 
 export const LEASE_KEY_FIELD = 5;
 

@@ -1,7 +1,7 @@
 /** Messages about leases that members store and replicate and no client sends. The field numbers are fixed forever. */
-import { bool, int64, int64Id, message, repeated } from './field.js';
-import { MessageType } from './message.js';
-import { LeaseCheckpoint } from './rpc-lease.js';
+import { bool, int64, int64Id, message, repeated } from './field.ts';
+import { MessageType } from './message.ts';
+import { LeaseCheckpoint } from './rpc-lease.ts';
 
 /** A lease in the backend: etcd's `leasepb.Lease`, and one field of our own that etcd skips. */
 export interface LeaseRecord {

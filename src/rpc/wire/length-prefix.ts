@@ -2,7 +2,7 @@
  * Writes a length prefix before the length is known. One byte is reserved for it, and the content is moved in the rare
  * case that the length needs more. This is cheaper than measuring first, since most messages are short.
  */
-import { type ByteWriter, varintLength } from '../../base/stdx/index.js';
+import { type ByteWriter, varintLength } from '../../base/stdx/index.ts';
 
 /** Reserves space for a length; the result goes to {@link endLength}. */
 export function beginLength(out: ByteWriter): number {

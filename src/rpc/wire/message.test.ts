@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { ByteWriter, MalformedError } from '../../base/stdx/index.js';
-import { ResponseHeader } from './header.js';
-import { AuthUserAddRequest } from './rpc-auth.js';
-import { MemberUpdateRequest } from './rpc-cluster.js';
-import { Compare, PutRequest, PutResponse, RangeRequest, RequestOp, TxnRequest } from './rpc-kv.js';
-import { LeaseGrantRequest } from './rpc-lease.js';
-import { WatchCreateRequest, WatchRequest } from './rpc-watch.js';
+import { ByteWriter, MalformedError } from '../../base/stdx/index.ts';
+import { ResponseHeader } from './header.ts';
+import { AuthUserAddRequest } from './rpc-auth.ts';
+import { MemberUpdateRequest } from './rpc-cluster.ts';
+import { Compare, PutRequest, PutResponse, RangeRequest, RequestOp, TxnRequest } from './rpc-kv.ts';
+import { LeaseGrantRequest } from './rpc-lease.ts';
+import { WatchCreateRequest, WatchRequest } from './rpc-watch.ts';
 
 const hex = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text.replaceAll(' ', ''), 'hex'));
 

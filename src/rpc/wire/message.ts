@@ -18,11 +18,11 @@ import {
   MalformedError,
   noteActivity,
   ByteWriter as Writer,
-} from '../../base/stdx/index.js';
-import { type EnumType, type Field, type FieldTable, Kind, type MessageCodec } from './field.js';
-import { beginLength, endLength } from './length-prefix.js';
-import { MESSAGE_DEPTH_MAX } from './limits.js';
-import { readEnum, readKey, readLength, skipValue, WIRE_LENGTH, WIRE_VARINT, wrongWireType } from './tag.js';
+} from '../../base/stdx/index.ts';
+import { type EnumType, type Field, type FieldTable, Kind, type MessageCodec } from './field.ts';
+import { beginLength, endLength } from './length-prefix.ts';
+import { MESSAGE_DEPTH_MAX } from './limits.ts';
+import { readEnum, readKey, readLength, skipValue, WIRE_LENGTH, WIRE_VARINT, wrongWireType } from './tag.ts';
 
 type Rec = Record<string, unknown>;
 

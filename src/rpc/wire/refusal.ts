@@ -1,4 +1,4 @@
-import { Status } from '../../base/stdx/index.js';
+import { Status } from '../../base/stdx/index.ts';
 
 /**
  * Why a request was refused: a closed set, each with the gRPC code and the text that etcd's clients know it by

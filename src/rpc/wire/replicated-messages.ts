@@ -1,6 +1,6 @@
 /** Messages that members replicate among themselves and that no client sends. The field numbers are fixed forever. */
-import { bool, type EnumType, enumeration, int64, repeated, string, uint64Id } from './field.js';
-import { MessageType } from './message.js';
+import { bool, type EnumType, enumeration, int64, repeated, string, uint64Id } from './field.ts';
+import { MessageType } from './message.ts';
 
 /** A member's announcement of itself once it has started. */
 export interface MemberAttributes {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { ByteWriter, EMPTY_BYTES, encodeUtf8, MalformedError, Prng } from '../../base/stdx/index.js';
+import { ByteWriter, EMPTY_BYTES, encodeUtf8, MalformedError, Prng } from '../../base/stdx/index.ts';
 import {
   encodeReplicatedRequest,
   ReplicatedRequestView,
   writeReplicatedRequest,
-} from './replicated-request.js';
-import { RequestKind } from './request-kind.js';
+} from './replicated-request.ts';
+import { RequestKind } from './request-kind.ts';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 7);
 

@@ -19,8 +19,8 @@ import {
   EMPTY_BYTES,
   MalformedError,
   varintLength,
-} from '../../base/stdx/index.js';
-import { isRequestKind, RequestKind } from './request-kind.js';
+} from '../../base/stdx/index.ts';
+import { isRequestKind, RequestKind } from './request-kind.ts';
 
 const CREDENTIALS_FLAG = 0x80;
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { encodeUtf8 } from '../../base/stdx/index.js';
-import { RequestKind } from './request-kind.js';
-import { etcdRequestBytes } from './request-size.js';
-import { PutRequest, RequestOp, TxnRequest } from './rpc-kv.js';
+import { encodeUtf8 } from '../../base/stdx/index.ts';
+import { RequestKind } from './request-kind.ts';
+import { etcdRequestBytes } from './request-size.ts';
+import { PutRequest, RequestOp, TxnRequest } from './rpc-kv.ts';
 
 const MAX_REQUEST_BYTES = 1_572_864;
 

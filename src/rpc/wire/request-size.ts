@@ -3,9 +3,9 @@
  * clients near the limit must meet the same boundary here. That message is the request as one field, together with a
  * header with the request's id and the caller's name.
  */
-import { varintLength } from '../../base/stdx/index.js';
-import type { Credentials } from './replicated-request.js';
-import { RequestKind } from './request-kind.js';
+import { varintLength } from '../../base/stdx/index.ts';
+import type { Credentials } from './replicated-request.ts';
+import { RequestKind } from './request-kind.ts';
 
 /** The header's field number is 100. */
 const HEADER_TAG_BYTES = 2;

@@ -1,10 +1,10 @@
 /** etcdserverpb.Auth: management of users, roles and permissions, and authentication. */
 
-import { Permission, UserAddOptions } from './auth.js';
-import type { Empty } from './empty.js';
-import { bool, bytes, message, repeated, string, uint64 } from './field.js';
-import { ResponseHeader } from './header.js';
-import { MessageType } from './message.js';
+import { Permission, UserAddOptions } from './auth.ts';
+import type { Empty } from './empty.ts';
+import { bool, bytes, message, repeated, string, uint64 } from './field.ts';
+import { ResponseHeader } from './header.ts';
+import { MessageType } from './message.ts';
 
 export type AuthEnableRequest = Empty;
 export const AuthEnableRequest: MessageType<AuthEnableRequest> = new MessageType(

@@ -1,7 +1,7 @@
 /** etcdserverpb.Cluster: the members. */
-import { bool, message, repeated, string, uint64Id } from './field.js';
-import { ResponseHeader } from './header.js';
-import { MessageType } from './message.js';
+import { bool, message, repeated, string, uint64Id } from './field.ts';
+import { ResponseHeader } from './header.ts';
+import { MessageType } from './message.ts';
 
 export interface Member {
   readonly id: bigint;

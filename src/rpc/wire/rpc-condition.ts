@@ -1,6 +1,6 @@
 /** The messages of quoinpb.Inspection that describe a member's state and its membership of a cluster. */
-import { bool, int64, message, repeated, string } from './field.js';
-import { MessageType } from './message.js';
+import { bool, int64, message, repeated, string } from './field.ts';
+import { MessageType } from './message.ts';
 
 /**
  * The path at which a member's client port serves its condition as JSON. It needs no credentials, and responds even

@@ -1,8 +1,8 @@
 /** v3electionpb.Election: leader election among clients. */
-import { bytes, int64, int64Id, message } from './field.js';
-import { ResponseHeader } from './header.js';
-import { KeyValue } from './kv.js';
-import { MessageType } from './message.js';
+import { bytes, int64, int64Id, message } from './field.ts';
+import { ResponseHeader } from './header.ts';
+import { KeyValue } from './kv.ts';
+import { MessageType } from './message.ts';
 
 /** A leader's proof that it leads. */
 export interface LeaderKey {

@@ -1,8 +1,8 @@
 /** grpc.health.v1.Health: the health checking protocol of gRPC. */
 
-import type { Empty } from './empty.js';
-import { type EnumType, enumeration, message, repeated, string } from './field.js';
-import { MessageType } from './message.js';
+import type { Empty } from './empty.ts';
+import { type EnumType, enumeration, message, repeated, string } from './field.ts';
+import { MessageType } from './message.ts';
 
 export interface HealthCheckRequest {
   /** Empty: the server as a whole. */

@@ -1,12 +1,12 @@
 /** quoinpb.Inspection: Quoin's own service for looking into a cluster. docs/reference/inspection.md describes it. */
-import type { Empty } from './empty.js';
-import { bool, bytes, int64, int64Id, message, repeated, string, uint64Id } from './field.js';
-import { ResponseHeader } from './header.js';
-import { MessageType } from './message.js';
-import { Member } from './rpc-cluster.js';
-import { MemberCondition } from './rpc-condition.js';
-import { StatusResponse } from './rpc-maintenance.js';
-import { SlowRequest } from './rpc-slow-requests.js';
+import type { Empty } from './empty.ts';
+import { bool, bytes, int64, int64Id, message, repeated, string, uint64Id } from './field.ts';
+import { ResponseHeader } from './header.ts';
+import { MessageType } from './message.ts';
+import { Member } from './rpc-cluster.ts';
+import { MemberCondition } from './rpc-condition.ts';
+import { StatusResponse } from './rpc-maintenance.ts';
+import { SlowRequest } from './rpc-slow-requests.ts';
 
 export type ClusterRequest = Empty;
 export const ClusterRequest: MessageType<ClusterRequest> = new MessageType('quoinpb.ClusterRequest', {});

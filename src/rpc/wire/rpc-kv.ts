@@ -9,10 +9,10 @@ import {
   message,
   oneof,
   repeated,
-} from './field.js';
-import { ResponseHeader } from './header.js';
-import { KeyValue } from './kv.js';
-import { MessageType } from './message.js';
+} from './field.ts';
+import { ResponseHeader } from './header.ts';
+import { KeyValue } from './kv.ts';
+import { MessageType } from './message.ts';
 
 /** Direction of a sorted range. */
 export const SortOrder = { NONE: 0, ASCEND: 1, DESCEND: 2 } as const;

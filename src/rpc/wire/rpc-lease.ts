@@ -1,9 +1,9 @@
 /** etcdserverpb.Lease: keys that vanish unless someone keeps them alive. */
 
-import type { Empty } from './empty.js';
-import { bool, bytes, int64, int64Id, message, repeated, string } from './field.js';
-import { ResponseHeader } from './header.js';
-import { MessageType } from './message.js';
+import type { Empty } from './empty.ts';
+import { bool, bytes, int64, int64Id, message, repeated, string } from './field.ts';
+import { ResponseHeader } from './header.ts';
+import { MessageType } from './message.ts';
 
 export interface LeaseGrantRequest {
   /** Seconds. */

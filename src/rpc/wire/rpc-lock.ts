@@ -1,7 +1,7 @@
 /** v3lockpb.Lock: mutual exclusion among clients. */
-import { bytes, int64Id, message } from './field.js';
-import { ResponseHeader } from './header.js';
-import { MessageType } from './message.js';
+import { bytes, int64Id, message } from './field.ts';
+import { ResponseHeader } from './header.ts';
+import { MessageType } from './message.ts';
 
 export interface LockRequest {
   readonly name: Uint8Array;

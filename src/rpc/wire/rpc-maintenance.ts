@@ -1,6 +1,6 @@
 /** etcdserverpb.Maintenance: status, alarms, hashes, snapshots. */
 
-import type { Empty } from './empty.js';
+import type { Empty } from './empty.ts';
 import {
   bool,
   bytes,
@@ -13,9 +13,9 @@ import {
   uint32,
   uint64,
   uint64Id,
-} from './field.js';
-import { ResponseHeader } from './header.js';
-import { MessageType } from './message.js';
+} from './field.ts';
+import { ResponseHeader } from './header.ts';
+import { MessageType } from './message.ts';
 
 export const AlarmType = { NONE: 0, NOSPACE: 1, CORRUPT: 2 } as const;
 export type AlarmType = (typeof AlarmType)[keyof typeof AlarmType];

@@ -3,7 +3,7 @@
  * each takes a POST with the whole request as JSON.
  */
 
-import type { MessageType } from './message.js';
+import type { MessageType } from './message.ts';
 import {
   AuthDisableRequest,
   AuthDisableResponse,
@@ -39,7 +39,7 @@ import {
   AuthUserListResponse,
   AuthUserRevokeRoleRequest,
   AuthUserRevokeRoleResponse,
-} from './rpc-auth.js';
+} from './rpc-auth.ts';
 import {
   MemberAddRequest,
   MemberAddResponse,
@@ -51,7 +51,7 @@ import {
   MemberRemoveResponse,
   MemberUpdateRequest,
   MemberUpdateResponse,
-} from './rpc-cluster.js';
+} from './rpc-cluster.ts';
 import {
   CampaignRequest,
   CampaignResponse,
@@ -61,13 +61,13 @@ import {
   ProclaimResponse,
   ResignRequest,
   ResignResponse,
-} from './rpc-election.js';
+} from './rpc-election.ts';
 import {
   HealthCheckRequest,
   HealthCheckResponse,
   HealthListRequest,
   HealthListResponse,
-} from './rpc-health.js';
+} from './rpc-health.ts';
 import {
   CompactionRequest,
   CompactionResponse,
@@ -80,7 +80,7 @@ import {
   RangeStreamResponse,
   TxnRequest,
   TxnResponse,
-} from './rpc-kv.js';
+} from './rpc-kv.ts';
 import {
   LeaseGrantRequest,
   LeaseGrantResponse,
@@ -92,8 +92,8 @@ import {
   LeaseRevokeResponse,
   LeaseTimeToLiveRequest,
   LeaseTimeToLiveResponse,
-} from './rpc-lease.js';
-import { LockRequest, LockResponse, UnlockRequest, UnlockResponse } from './rpc-lock.js';
+} from './rpc-lease.ts';
+import { LockRequest, LockResponse, UnlockRequest, UnlockResponse } from './rpc-lock.ts';
 import {
   AlarmRequest,
   AlarmResponse,
@@ -111,8 +111,8 @@ import {
   SnapshotResponse,
   StatusRequest,
   StatusResponse,
-} from './rpc-maintenance.js';
-import { WatchRequest, WatchResponse } from './rpc-watch.js';
+} from './rpc-maintenance.ts';
+import { WatchRequest, WatchResponse } from './rpc-watch.ts';
 
 export interface RpcMethod {
   /** `/package.Service/Method`. */

@@ -1,6 +1,6 @@
 /** The messages of quoinpb.Inspection that describe slow requests. */
-import { bytes, int64, message, repeated, string } from './field.js';
-import { MessageType } from './message.js';
+import { bytes, int64, message, repeated, string } from './field.ts';
+import { MessageType } from './message.ts';
 
 export interface SlowRequest {
   /** When it ended. */

@@ -1,10 +1,10 @@
 /** etcdserverpb.Watch: one bidirectional stream carries many watchers. */
 
-import type { Empty } from './empty.js';
-import { bool, bytes, type EnumType, enumeration, int64, message, oneof, repeated, string } from './field.js';
-import { ResponseHeader } from './header.js';
-import { Event } from './kv.js';
-import { MessageType } from './message.js';
+import type { Empty } from './empty.ts';
+import { bool, bytes, type EnumType, enumeration, int64, message, oneof, repeated, string } from './field.ts';
+import { ResponseHeader } from './header.ts';
+import { Event } from './kv.ts';
+import { MessageType } from './message.ts';
 
 /** Kinds of events a watcher does not want. */
 export const FilterType = { NOPUT: 0, NODELETE: 1 } as const;

@@ -3,7 +3,7 @@
  * see them after `grpc: error unmarshalling request: `): a known field of another wire type is an error, an unknown
  * one is skipped whatever it is, and groups need only balance.
  */
-import { type ByteReader, MalformedError } from '../../base/stdx/index.js';
+import { type ByteReader, MalformedError } from '../../base/stdx/index.ts';
 
 export const WIRE_VARINT = 0;
 export const WIRE_FIXED64 = 1;

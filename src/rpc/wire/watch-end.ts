@@ -1,5 +1,5 @@
 /** How a member and a proxy end a Watch stream that has no watcher, and whose client sends no more requests. */
-import { Status } from '../../base/stdx/index.js';
+import { Status } from '../../base/stdx/index.ts';
 
 interface EndingCall {
   metadata(name: string): string | undefined;

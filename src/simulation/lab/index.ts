@@ -10,8 +10,8 @@
  *
  * Start with `script/script.ts` and `run/lab-run.ts`.
  */
-export { QUOIN_VERSION } from '../../rpc/wire/index.js';
-export { Operator } from './act/operator.js';
+export { QUOIN_VERSION } from '../../rpc/wire/index.ts';
+export { Operator } from './act/operator.ts';
 export {
   ACTIONS_MAX,
   EVENTS_KEPT_MAX,
@@ -21,12 +21,12 @@ export {
   SIZE_MAX,
   SIZE_MIN,
   TITLE_CHARS_MAX,
-} from './limits.js';
-export { describeAction } from './run/describe-action.js';
-export { LabRun } from './run/lab-run.js';
-export { SimRun, type SimRunOptions } from './run/sim-run.js';
-export type { RunGoal, RunHistory, RunStop, ViewableRun } from './run/viewable-run.js';
-export type { LabAction, LabActionKind } from './script/action.js';
+} from './limits.ts';
+export { describeAction } from './run/describe-action.ts';
+export { LabRun } from './run/lab-run.ts';
+export { SimRun, type SimRunOptions } from './run/sim-run.ts';
+export type { RunGoal, RunHistory, RunStop, ViewableRun } from './run/viewable-run.ts';
+export type { LabAction, LabActionKind } from './script/action.ts';
 export {
   decodeFragment,
   encodeScript,
@@ -37,17 +37,17 @@ export {
   OutdatedLinkError,
   type Place,
   type RunEnd,
-} from './script/link.js';
-export { MUTANT_NAMES, type MutantName } from './script/mutant-name.js';
-export { RANDOM_SCRIPT_MS, randomScript } from './script/random-script.js';
+} from './script/link.ts';
+export { MUTANT_NAMES, type MutantName } from './script/mutant-name.ts';
+export { RANDOM_SCRIPT_MS, randomScript } from './script/random-script.ts';
 export {
   DEFAULT_LAB_OPTIONS,
   type LabOptions,
   type LabScript,
   labScript,
   type TimedAction,
-} from './script/script.js';
-export { assertScript, ScriptError } from './script/validate.js';
+} from './script/script.ts';
+export { assertScript, ScriptError } from './script/validate.ts';
 export type {
   LabEvent,
   LabEventCause,
@@ -57,7 +57,7 @@ export type {
   MessageTrack,
   TraceLine,
   TraceValues,
-} from './view/event-view.js';
+} from './view/event-view.ts';
 export type {
   ConfigurationView,
   EntryView,
@@ -66,20 +66,20 @@ export type {
   MemberView,
   ProgressView,
   TimerView,
-} from './view/member-view.js';
-export type { MessageField, MessageView } from './view/message-view.js';
+} from './view/member-view.ts';
+export type { MessageField, MessageView } from './view/message-view.ts';
 export type {
   OperationKind,
   OperationStatus,
   OperationStepName,
   OperationStepView,
   OperationView,
-} from './view/operation-view.js';
+} from './view/operation-view.ts';
 export {
   type CutView,
   INVARIANT_NAMES,
   type InvariantName,
   type LabView,
   type ViolationView,
-} from './view/view.js';
-export { LabWorld } from './world/lab-world.js';
+} from './view/view.ts';
+export { LabWorld } from './world/lab-world.ts';

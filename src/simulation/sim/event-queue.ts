@@ -3,8 +3,8 @@
  * scheduling. All pending promise callbacks must run between two events. The caller has to wait for that,
  * since the language cannot signal it.
  */
-import { assert } from '../../base/stdx/index.js';
-import type { EventHash } from './event-hash.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { EventHash } from './event-hash.ts';
 
 interface QueuedEvent {
   readonly time: number;

@@ -1,5 +1,5 @@
-import type { LogSink } from '../../base/platform/index.js';
-import type { SharedParts } from './host-parts.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import type { SharedParts } from './host-parts.ts';
 
 const LOG_LINES_KEPT = 40;
 

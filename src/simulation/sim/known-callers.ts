@@ -2,8 +2,8 @@
  * Callers are identified by name, as with certificates, so there are no tokens to lose when a member crashes.
  */
 
-import { Logins } from '../../member/server/index.js';
-import type { AuthStore, Credentials } from '../../store/auth/index.js';
+import { Logins } from '../../member/server/index.ts';
+import type { AuthStore, Credentials } from '../../store/auth/index.ts';
 
 export class KnownCallers extends Logins {
   readonly #auth: AuthStore;

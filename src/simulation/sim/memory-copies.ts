@@ -3,10 +3,10 @@
  * next start has completed it.
  */
 
-import { DiskError } from '../../base/platform/index.js';
-import { must, type Prng } from '../../base/stdx/index.js';
-import type { Copy, CopyNote, CopyStore } from '../../member/lifecycle/index.js';
-import type { MemoryBackend, MemoryDisk } from '../../store/storage/index.js';
+import { DiskError } from '../../base/platform/index.ts';
+import { must, type Prng } from '../../base/stdx/index.ts';
+import type { Copy, CopyNote, CopyStore } from '../../member/lifecycle/index.ts';
+import type { MemoryBackend, MemoryDisk } from '../../store/storage/index.ts';
 
 export interface StoredCopy {
   readonly name: string;

@@ -1,8 +1,8 @@
 /**
  * Options that differ from seed to seed. Faults are drawn with zero among their rates, so that seeds differ in kind.
  */
-import type { Prng } from '../../base/stdx/index.js';
-import { drawNetwork, type NetworkOptions } from './network/options.js';
+import type { Prng } from '../../base/stdx/index.ts';
+import { drawNetwork, type NetworkOptions } from './network/options.ts';
 
 /** Mean milliseconds between two faults of a kind in the whole cluster; 0: none of this kind. */
 export interface FaultRates {

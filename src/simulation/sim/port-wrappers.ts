@@ -1,9 +1,9 @@
-import type { Clock, Disk } from '../../base/platform/index.js';
-import type { Prng } from '../../base/stdx/index.js';
-import type { ServiceTable } from '../../rpc/transport/index.js';
-import type { ReplaceableBackend } from '../../store/mvcc/index.js';
-import type { MemoryDisk } from '../../store/storage/index.js';
-import type { StallingDevice } from './stalling-device.js';
+import type { Clock, Disk } from '../../base/platform/index.ts';
+import type { Prng } from '../../base/stdx/index.ts';
+import type { ServiceTable } from '../../rpc/transport/index.ts';
+import type { ReplaceableBackend } from '../../store/mvcc/index.ts';
+import type { MemoryDisk } from '../../store/storage/index.ts';
+import type { StallingDevice } from './stalling-device.ts';
 
 interface Machine {
   readonly backend: ReplaceableBackend;

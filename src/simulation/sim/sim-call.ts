@@ -1,6 +1,6 @@
 /** One RPC without a network: encoded messages go in and come out, as the transport would hand them over. */
-import { copyOf, joinPieces, type Piece } from '../../base/stdx/index.js';
-import { Status, type StreamCall } from '../../rpc/transport/index.js';
+import { copyOf, joinPieces, type Piece } from '../../base/stdx/index.ts';
+import { Status, type StreamCall } from '../../rpc/transport/index.ts';
 
 export interface SimCallListener {
   /** Receives a copy of a response message. Returns whether the caller can accept more. */

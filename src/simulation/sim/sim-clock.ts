@@ -1,5 +1,5 @@
 /** One machine's clock: it may run fast or slow, and its wall time may jump. Timers die with the process. */
-import type { Clock, Timer } from '../../base/platform/index.js';
+import type { Clock, Timer } from '../../base/platform/index.ts';
 
 export interface TimeSource {
   now(): number;

@@ -1,5 +1,5 @@
 /** A simulated process uses no CPU time, and gets a whole core unless it is paused. */
-import type { Clock, Processor } from '../../base/platform/index.js';
+import type { Clock, Processor } from '../../base/platform/index.ts';
 
 const STEP_MS = 10;
 

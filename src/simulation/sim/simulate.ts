@@ -1,7 +1,7 @@
-import { Orchestrator } from './autopilot/orchestrator.js';
-import { MistakeRun } from './mistakes/mistake-run.js';
-import { Simulation } from './simulation.js';
-import type { SimulationInput, SimulationResult } from './simulation-types.js';
+import { Orchestrator } from './autopilot/orchestrator.ts';
+import { MistakeRun } from './mistakes/mistake-run.ts';
+import { Simulation } from './simulation.ts';
+import type { SimulationInput, SimulationResult } from './simulation-types.ts';
 
 /** Runs one seed. The result says what went wrong, if anything. */
 export function simulate(input: SimulationInput): Promise<SimulationResult> {

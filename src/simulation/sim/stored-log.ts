@@ -1,8 +1,8 @@
 /** The log on the disks of a machine on which nothing runs, read by the code that a start uses. */
-import { DiskError } from '../../base/platform/index.js';
-import { CorruptWalError, CRC32C, type Replay, recoverWal } from '../../store/storage/index.js';
-import { WAL_DIR } from './member-process.js';
-import type { SimHost } from './sim-host.js';
+import { DiskError } from '../../base/platform/index.ts';
+import { CorruptWalError, CRC32C, type Replay, recoverWal } from '../../store/storage/index.ts';
+import { WAL_DIR } from './member-process.ts';
+import type { SimHost } from './sim-host.ts';
 
 export type StoredLog = Pick<Replay, 'entries' | 'hardState' | 'marker' | 'lastIndex'>;
 

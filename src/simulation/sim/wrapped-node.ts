@@ -1,5 +1,5 @@
 /** Intercepts the calls between a member and its raft node. Probes observe them, and mutants change them. */
-import { type RaftEvent, RaftNode, type StepResult, type Update } from '../../raft/index.js';
+import { type RaftEvent, RaftNode, type StepResult, type Update } from '../../raft/index.ts';
 
 export interface NodeWrapper {
   /** The event that the node takes in the place of `event`. */

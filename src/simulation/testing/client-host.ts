@@ -1,13 +1,13 @@
 /** The simulated machine of one client: its clock and its connections, which a test can pause and cut off. */
 
-import type { ByteStream, Clock, Random, Timer } from '../../base/platform/index.js';
-import type { ClientPorts, Simulation, Tracer } from '../../clients/client/index.js';
-import { type EventQueue, SimClock, type SimHost } from '../sim/index.js';
-import type { FrontDoor } from './front-door.js';
-import { type ProgramClock, programClock } from './program-clock.js';
-import type { SimStream } from './sim-stream.js';
-import type { Time } from './time.js';
-import { StallError, type Waits } from './waits.js';
+import type { ByteStream, Clock, Random, Timer } from '../../base/platform/index.ts';
+import type { ClientPorts, Simulation, Tracer } from '../../clients/client/index.ts';
+import { type EventQueue, SimClock, type SimHost } from '../sim/index.ts';
+import type { FrontDoor } from './front-door.ts';
+import { type ProgramClock, programClock } from './program-clock.ts';
+import type { SimStream } from './sim-stream.ts';
+import type { Time } from './time.ts';
+import { StallError, type Waits } from './waits.ts';
 
 const OPEN_ENDED = /\/(Watch|LeaseKeepAlive|Observe)$/;
 

@@ -1,6 +1,6 @@
 /** A cluster of whole members on simulated machines in this process. The test controls its network and its clock. */
 
-import { assert, Prng } from '../../base/stdx/index.js';
+import { assert, Prng } from '../../base/stdx/index.ts';
 import {
   CLIENT_RULES,
   Client,
@@ -10,7 +10,7 @@ import {
   MILLISECONDS,
   OptionRules,
   rule,
-} from '../../clients/client/index.js';
+} from '../../clients/client/index.ts';
 import {
   DEFAULT_LAB_OPTIONS,
   encodeScript,
@@ -19,15 +19,15 @@ import {
   labScript,
   Operator,
   type TimedAction,
-} from '../lab/index.js';
-import type { SimHost } from '../sim/index.js';
-import { ClientHost } from './client-host.js';
-import { FrontDoor } from './front-door.js';
-import { SimulatedMember } from './member.js';
-import type { ProgramClock } from './program-clock.js';
-import { recorded } from './recorded-requests.js';
-import { Time } from './time.js';
-import { type StallPorts, Waits } from './waits.js';
+} from '../lab/index.ts';
+import type { SimHost } from '../sim/index.ts';
+import { ClientHost } from './client-host.ts';
+import { FrontDoor } from './front-door.ts';
+import { SimulatedMember } from './member.ts';
+import type { ProgramClock } from './program-clock.ts';
+import { recorded } from './recorded-requests.ts';
+import { Time } from './time.ts';
+import { type StallPorts, Waits } from './waits.ts';
 
 export interface SimulationOptions {
   /** The same seed and the same calls produce the same run. Default: a random seed, which error messages name. */

@@ -1,8 +1,8 @@
 /** The client port of each simulated machine. It serves the API as the server program does, over simulated connections. */
 
-import { ServerConnection, type ServiceTable } from '../../rpc/transport/index.js';
-import type { EventQueue, SimHost } from '../sim/index.js';
-import { SimStream, type SimStreamEnd } from './sim-stream.js';
+import { ServerConnection, type ServiceTable } from '../../rpc/transport/index.ts';
+import type { EventQueue, SimHost } from '../sim/index.ts';
+import { SimStream, type SimStreamEnd } from './sim-stream.ts';
 
 const MESSAGE_BYTES_MAX = 2 * 1024 * 1024;
 const STREAMS_MAX = 100_000;

@@ -11,6 +11,6 @@ export {
   SimulatedCluster,
   type SimulationOptions,
   type SimulationPorts,
-} from './cluster.js';
-export { SimulatedMember } from './member.js';
-export type { ProgramClock, TimerHandle } from './program-clock.js';
+} from './cluster.ts';
+export { SimulatedMember } from './member.ts';
+export type { ProgramClock, TimerHandle } from './program-clock.ts';

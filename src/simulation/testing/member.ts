@@ -1,7 +1,7 @@
 /** One member of a simulated cluster, and the faults that a test can inject into its machine. */
-import type { LabAction } from '../lab/index.js';
-import type { SimHost } from '../sim/index.js';
-import type { FrontDoor } from './front-door.js';
+import type { LabAction } from '../lab/index.ts';
+import type { SimHost } from '../sim/index.ts';
+import type { FrontDoor } from './front-door.ts';
 
 /** A member and its machine. A fault takes effect at once; its consequences follow as time passes. */
 export class SimulatedMember {

@@ -1,7 +1,7 @@
 /** A clock in simulated time, for the program under test. */
 
-import type { Clock, Timer } from '../../base/platform/index.js';
-import { CancelledError, onAbort } from '../../clients/client/index.js';
+import type { Clock, Timer } from '../../base/platform/index.ts';
+import { CancelledError, onAbort } from '../../clients/client/index.ts';
 
 /** Identifies a timer of a {@link ProgramClock}. */
 export interface TimerHandle {

@@ -1,9 +1,9 @@
 /** Tells the Lab's script what clients asked for, as far as the Lab can show it: single keys of text. */
 
-import { decodeUtf8 } from '../../base/stdx/index.js';
-import type { MethodHandler, ServiceTable } from '../../rpc/transport/index.js';
-import { DeleteRangeRequest, PutRequest, RangeRequest } from '../../rpc/wire/index.js';
-import type { LabAction } from '../lab/index.js';
+import { decodeUtf8 } from '../../base/stdx/index.ts';
+import type { MethodHandler, ServiceTable } from '../../rpc/transport/index.ts';
+import { DeleteRangeRequest, PutRequest, RangeRequest } from '../../rpc/wire/index.ts';
+import type { LabAction } from '../lab/index.ts';
 
 /** Longer texts are cut: a link must fit into an address. */
 const TEXT_CHARS_MAX = 40;

@@ -1,6 +1,6 @@
 /** A connection between a client and a simulated machine: bytes take time, keep their order, and stop at a cut or a crash. */
-import type { ByteStream, ByteStreamHandlers } from '../../base/platform/index.js';
-import { concatBytes } from '../../base/stdx/index.js';
+import type { ByteStream, ByteStreamHandlers } from '../../base/platform/index.ts';
+import { concatBytes } from '../../base/stdx/index.ts';
 
 const UNSET: ByteStreamHandlers = { onData: () => {}, onDrain: () => {}, onClose: () => {} };
 

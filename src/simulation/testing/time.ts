@@ -3,8 +3,8 @@
  * is in progress and for a moment after it, so that its consequences arrive, and as far as the test says. No real clock decides
  * what happens: the same calls make the same run.
  */
-import type { EventQueue, SimHost } from '../sim/index.js';
-import type { Waits } from './waits.js';
+import type { EventQueue, SimHost } from '../sim/index.ts';
+import type { Waits } from './waits.ts';
 
 /** The consequences of a change (events of watches, responses of followers) have arrived by then. */
 const AFTERMATH_MS = 200;

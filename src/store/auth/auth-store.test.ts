@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AuthStore } from './auth-store.js';
-import { randomTokenPart, SimpleTokens, tokenIndex } from './simple-tokens.js';
+import { AuthStore } from './auth-store.ts';
+import { randomTokenPart, SimpleTokens, tokenIndex } from './simple-tokens.ts';
 
 const bytes = (text: string): Uint8Array => Uint8Array.from(text, (c) => c.charCodeAt(0));
 const HASH = bytes('hash');

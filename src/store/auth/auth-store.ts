@@ -11,9 +11,9 @@ import {
   encodeLossless,
   equalBytes,
   type KeySpan,
-} from '../../base/stdx/index.js';
-import { addAsEtcd } from './permission-order.js';
-import { isGrantable, PermissionSet } from './permission-set.js';
+} from '../../base/stdx/index.ts';
+import { addAsEtcd } from './permission-order.ts';
+import { isGrantable, PermissionSet } from './permission-set.ts';
 
 /** The user who must exist to enable auth, and the role that may do everything. */
 export const ROOT = 'root';

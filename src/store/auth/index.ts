@@ -14,6 +14,6 @@ export {
   ROOT,
   type Role,
   type User,
-} from './auth-store.js';
-export { isGrantable, isOpenEnd, PermissionSet } from './permission-set.js';
-export { randomTokenPart, SIMPLE_TOKEN_BYTES, SimpleTokens, tokenIndex } from './simple-tokens.js';
+} from './auth-store.ts';
+export { isGrantable, isOpenEnd, PermissionSet } from './permission-set.ts';
+export { randomTokenPart, SIMPLE_TOKEN_BYTES, SimpleTokens, tokenIndex } from './simple-tokens.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { crc32c } from '../../base/stdx/index.js';
-import { addAsEtcd } from './permission-order.js';
+import { crc32c } from '../../base/stdx/index.ts';
+import { addAsEtcd } from './permission-order.ts';
 
 /** The number of distinct keys, and the checksum of the orders that `sort.Sort` of Go 1.26 gave for the same sequence. */
 const RECORDED = [

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../base/stdx/index.js';
-import { isGrantable, PermissionSet } from './permission-set.js';
+import { Prng } from '../../base/stdx/index.ts';
+import { isGrantable, PermissionSet } from './permission-set.ts';
 
 const bytes = (text: string): Uint8Array => Uint8Array.from(text, (c) => c.charCodeAt(0));
 const grant = (key: string, rangeEnd = '') => ({ key: bytes(key), rangeEnd: bytes(rangeEnd) });

@@ -4,7 +4,7 @@
  *
  * The intervals are half-open, sorted, and neither overlap nor touch. A single key `k` is `[k, k + 0x00)`.
  */
-import { compareBytes, compareSlices, type KeySpan, spanOfRange } from '../../base/stdx/index.js';
+import { compareBytes, compareSlices, type KeySpan, spanOfRange } from '../../base/stdx/index.ts';
 
 export function isOpenEnd(rangeEnd: Uint8Array): boolean {
   return rangeEnd.length === 1 && rangeEnd[0] === 0;

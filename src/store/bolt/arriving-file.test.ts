@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { concatBytes, copyOf, encodeUtf8, Prng } from '../../base/stdx/index.js';
-import { BoltWriter } from './bolt-writer.js';
-import { ArrivingFile, BoltFile, BoltLayout, bytesSource, CorruptBoltError } from './index.js';
+import { concatBytes, copyOf, encodeUtf8, Prng } from '../../base/stdx/index.ts';
+import { BoltWriter } from './bolt-writer.ts';
+import { ArrivingFile, BoltFile, BoltLayout, bytesSource, CorruptBoltError } from './index.ts';
 
 const PAGE_BYTES = 512;
 const NAMES = ['before', 'key', 'later'].map(encodeUtf8);

@@ -2,12 +2,12 @@
  * Splits a file that arrives in order. If its first page names the pages of one tree, those are read at once, and only the
  * others need to be stored. Every other file is stored whole.
  */
-import { concatBytes } from '../../base/stdx/index.js';
-import { ArrivingTree, type RecordVisitor } from './arriving-tree.js';
-import { BoltFile } from './bolt-file.js';
-import { CorruptBoltError } from './errors.js';
-import { decodeSpan, PageFlag, type PageSpan, putPageHeader, SPAN_END } from './format.js';
-import type { BoltSource } from './source.js';
+import { concatBytes } from '../../base/stdx/index.ts';
+import { ArrivingTree, type RecordVisitor } from './arriving-tree.ts';
+import { BoltFile } from './bolt-file.ts';
+import { CorruptBoltError } from './errors.ts';
+import { decodeSpan, PageFlag, type PageSpan, putPageHeader, SPAN_END } from './format.ts';
+import type { BoltSource } from './source.ts';
 
 interface Streamed extends PageSpan {
   readonly pageBytes: number;

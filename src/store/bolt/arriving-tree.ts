@@ -9,10 +9,10 @@ import {
   EMPTY_BYTES,
   readUint16LE,
   readUint32LE,
-} from '../../base/stdx/index.js';
-import { CorruptBoltError } from './errors.js';
-import { ELEMENT_BYTES, PAGE_HEADER_BYTES, type PageSpan } from './format.js';
-import { Page, PageElement } from './page.js';
+} from '../../base/stdx/index.ts';
+import { CorruptBoltError } from './errors.ts';
+import { ELEMENT_BYTES, PAGE_HEADER_BYTES, type PageSpan } from './format.ts';
+import { Page, PageElement } from './page.ts';
 
 /** The views stay valid, because they are parts of the bytes that were pushed. */
 export type RecordVisitor = (key: Uint8Array, value: Uint8Array) => void;

@@ -3,7 +3,7 @@
  * `TreeLayout` needs, and depends on how many records a commit brings. The rules are those of `splitTwo` and
  * `splitIndex` in bbolt's `node.go`, 1.3 to 1.5.
  */
-import { ELEMENT_BYTES, PAGE_HEADER_BYTES } from './format.js';
+import { ELEMENT_BYTES, PAGE_HEADER_BYTES } from './format.ts';
 
 /** bbolt takes the page size of the operating system. */
 const PAGE_BYTES = 4096;

@@ -2,10 +2,10 @@
  * Iterates over a tree's records in key order. Keys must ascend strictly and agree with the branches above
  * them, so the iteration terminates however a damaged file is linked.
  */
-import { compareSlices, copyOf } from '../../base/stdx/index.js';
-import { TREE_DEPTH_MAX } from './limits.js';
-import { type Page, PageElement } from './page.js';
-import type { PageReader } from './page-reader.js';
+import { compareSlices, copyOf } from '../../base/stdx/index.ts';
+import { TREE_DEPTH_MAX } from './limits.ts';
+import { type Page, PageElement } from './page.ts';
+import type { PageReader } from './page-reader.ts';
 
 /** A branch on the way to the present leaf. */
 interface Step {

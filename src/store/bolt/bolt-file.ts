@@ -5,15 +5,15 @@
  *
  * Memory: the pages on the way to the present record.
  */
-import { compareSlices, readUint64LE } from '../../base/stdx/index.js';
-import { BoltCursor } from './bolt-cursor.js';
-import { CorruptBoltError } from './errors.js';
-import { BUCKET_ELEMENT, BUCKET_HEADER_BYTES, type PageSpan } from './format.js';
-import { BUCKET_DEPTH_MAX } from './limits.js';
-import { Page } from './page.js';
-import { PageReader } from './page-reader.js';
-import { PageUse } from './page-use.js';
-import type { BoltSource } from './source.js';
+import { compareSlices, readUint64LE } from '../../base/stdx/index.ts';
+import { BoltCursor } from './bolt-cursor.ts';
+import { CorruptBoltError } from './errors.ts';
+import { BUCKET_ELEMENT, BUCKET_HEADER_BYTES, type PageSpan } from './format.ts';
+import { BUCKET_DEPTH_MAX } from './limits.ts';
+import { Page } from './page.ts';
+import { PageReader } from './page-reader.ts';
+import { PageUse } from './page-use.ts';
+import type { BoltSource } from './source.ts';
 
 /** The check yields after this many steps, about a millisecond. */
 const STEPS_PER_SLICE = 4096;

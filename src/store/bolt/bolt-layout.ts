@@ -3,10 +3,10 @@
  * computes them from the record sizes, and the second, `BoltWriter`, never has to seek back. Both must be
  * given the same records.
  */
-import { assert, compareBytes } from '../../base/stdx/index.js';
-import { BUCKET_HEADER_BYTES, type PageSpan } from './format.js';
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.js';
-import { TreeLayout } from './tree-layout.js';
+import { assert, compareBytes } from '../../base/stdx/index.ts';
+import { BUCKET_HEADER_BYTES, type PageSpan } from './format.ts';
+import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
+import { TreeLayout } from './tree-layout.ts';
 
 /** Two metas and the freelist. */
 export const FIRST_TREE_PAGE = 3;

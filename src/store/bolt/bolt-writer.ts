@@ -2,8 +2,8 @@
  * The second pass of writing a file: given the records that the layout was given, hands over page after page, front to
  * back, and keeps nothing but the page at hand. The file has no free pages and two equal metas, so either may be damaged.
  */
-import { assert, ByteWriter, compareBytes, EMPTY_BYTES, putUint32LE } from '../../base/stdx/index.js';
-import { type BoltLayout, type BucketLayout, FIRST_TREE_PAGE } from './bolt-layout.js';
+import { assert, ByteWriter, compareBytes, EMPTY_BYTES, putUint32LE } from '../../base/stdx/index.ts';
+import { type BoltLayout, type BucketLayout, FIRST_TREE_PAGE } from './bolt-layout.ts';
 import {
   BUCKET_ELEMENT,
   BUCKET_HEADER_BYTES,
@@ -15,8 +15,8 @@ import {
   putPageHeader,
   putSpan,
   putUint64,
-} from './format.js';
-import { type PageSink, TreeWriter } from './tree-writer.js';
+} from './format.ts';
+import { type PageSink, TreeWriter } from './tree-writer.ts';
 
 const FREELIST_PAGE = 2;
 /** A new bbolt file has transactions 0 and 1; the first commit is 2. */

@@ -15,8 +15,8 @@
  * one tree, so that a receiver can read them as they arrive: u32 mark, u32 zero, u64 first page, u64 end page.
  */
 
-import { must, putUint32LE, readUint32LE, readUint64LE } from '../../base/stdx/index.js';
-import { PAGE_BYTES_MAX, PAGE_BYTES_MIN } from './limits.js';
+import { must, putUint32LE, readUint32LE, readUint64LE } from '../../base/stdx/index.ts';
+import { PAGE_BYTES_MAX, PAGE_BYTES_MIN } from './limits.ts';
 
 export const PAGE_HEADER_BYTES = 16;
 export const ELEMENT_BYTES = 16;

@@ -6,14 +6,14 @@
  * reads one while it is still being received. Writing takes two passes: `bolt-layout.ts` computes the pages, and
  * `bolt-writer.ts` writes them in order.
  */
-export { ArrivingFile } from './arriving-file.js';
-export { BboltFill } from './bbolt-fill.js';
-export type { BoltCursor } from './bolt-cursor.js';
-export { BoltFile, isBucket } from './bolt-file.js';
-export { BoltLayout } from './bolt-layout.js';
-export { BoltWriter } from './bolt-writer.js';
-export { CorruptBoltError } from './errors.js';
-export { BOLT_START_BYTES, isBoltFileStart } from './format.js';
-export type { BoltSource } from './source.js';
-export { bytesSource } from './source.js';
-export type { PageSink } from './tree-writer.js';
+export { ArrivingFile } from './arriving-file.ts';
+export { BboltFill } from './bbolt-fill.ts';
+export type { BoltCursor } from './bolt-cursor.ts';
+export { BoltFile, isBucket } from './bolt-file.ts';
+export { BoltLayout } from './bolt-layout.ts';
+export { BoltWriter } from './bolt-writer.ts';
+export { CorruptBoltError } from './errors.ts';
+export { BOLT_START_BYTES, isBoltFileStart } from './format.ts';
+export type { BoltSource } from './source.ts';
+export { bytesSource } from './source.ts';
+export type { PageSink } from './tree-writer.ts';

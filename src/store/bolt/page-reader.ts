@@ -1,6 +1,6 @@
 /** Finds the newest valid meta and reads pages by id, within the bounds that it gives. */
-import { assert, readUint16LE, readUint32LE, readUint64LE } from '../../base/stdx/index.js';
-import { CorruptBoltError } from './errors.js';
+import { assert, readUint16LE, readUint32LE, readUint64LE } from '../../base/stdx/index.ts';
+import { CorruptBoltError } from './errors.ts';
 import {
   decodeMeta,
   FREELIST_COUNT_ELSEWHERE,
@@ -8,11 +8,11 @@ import {
   type Meta,
   PAGE_HEADER_BYTES,
   PageFlag,
-} from './format.js';
-import { PAGE_BYTES_MAX, PAGE_BYTES_MIN } from './limits.js';
-import { Page } from './page.js';
-import type { PageUse } from './page-use.js';
-import type { BoltSource } from './source.js';
+} from './format.ts';
+import { PAGE_BYTES_MAX, PAGE_BYTES_MIN } from './limits.ts';
+import { Page } from './page.ts';
+import type { PageUse } from './page-use.ts';
+import type { BoltSource } from './source.ts';
 
 export class PageReader {
   readonly meta: Meta;

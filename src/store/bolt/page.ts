@@ -1,8 +1,8 @@
 /** One page with its overflow, whose header and elements have been checked against its own bounds. */
-import { readUint16LE, readUint32LE, readUint64LE } from '../../base/stdx/index.js';
-import { CorruptBoltError } from './errors.js';
-import { ELEMENT_BYTES, PAGE_HEADER_BYTES, PageFlag } from './format.js';
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.js';
+import { readUint16LE, readUint32LE, readUint64LE } from '../../base/stdx/index.ts';
+import { CorruptBoltError } from './errors.ts';
+import { ELEMENT_BYTES, PAGE_HEADER_BYTES, PageFlag } from './format.ts';
+import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 
 /** The source of a page: the file, or a bucket's inline image in a page of it. */
 export interface PagePlace {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../base/stdx/index.js';
-import { TreeLayout } from './tree-layout.js';
+import { Prng } from '../../base/stdx/index.ts';
+import { TreeLayout } from './tree-layout.ts';
 
 const PAGE_BYTES = 512;
 

@@ -3,8 +3,8 @@
  * branch follows its children as soon as it is full, so that the root comes last. A leaf grows by overflow pages until little of it is
  * padding. Only the children of one branch of each level are kept.
  */
-import { copyOf, EMPTY_BYTES } from '../../base/stdx/index.js';
-import { BUCKET_HEADER_BYTES, ELEMENT_BYTES, PAGE_HEADER_BYTES } from './format.js';
+import { copyOf, EMPTY_BYTES } from '../../base/stdx/index.ts';
+import { BUCKET_HEADER_BYTES, ELEMENT_BYTES, PAGE_HEADER_BYTES } from './format.ts';
 
 /** A branch with one child would add a useless level, and bbolt treats it as damage. */
 const CHILDREN_MIN = 2;

@@ -1,8 +1,8 @@
 /** Writes one tree's pages as its records come. */
-import { copyBytes, putUint32LE } from '../../base/stdx/index.js';
-import type { BoltLayout } from './bolt-layout.js';
-import { ELEMENT_BYTES, PAGE_HEADER_BYTES, PageFlag, putPageHeader, putUint64 } from './format.js';
-import { type Child, type PageListener, TreeLayout } from './tree-layout.js';
+import { copyBytes, putUint32LE } from '../../base/stdx/index.ts';
+import type { BoltLayout } from './bolt-layout.ts';
+import { ELEMENT_BYTES, PAGE_HEADER_BYTES, PageFlag, putPageHeader, putUint64 } from './format.ts';
+import { type Child, type PageListener, TreeLayout } from './tree-layout.ts';
 
 /** Takes pages. The view is valid during the call. */
 export type PageSink = (pages: Uint8Array) => void;

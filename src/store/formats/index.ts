@@ -7,36 +7,36 @@
  * - `data-dir` reads an etcd data directory for an in-place migration, and writes etcd's log for migrating back. Start
  *   with `take-over.ts`.
  */
-export { refuseContestedTail } from './data-dir/contested-tail.js';
-export { EtcdDataError } from './data-dir/errors.js';
-export { countContents, type StoreCounts } from './data-dir/etcd-contents.js';
+export { refuseContestedTail } from './data-dir/contested-tail.ts';
+export { EtcdDataError } from './data-dir/errors.ts';
+export { countContents, type StoreCounts } from './data-dir/etcd-contents.ts';
 export {
   type EtcdDatabase,
   readCluster,
   readEtcdDatabase,
   writeAgreement,
-} from './data-dir/etcd-database.js';
-export { changedConfState } from './data-dir/membership.js';
+} from './data-dir/etcd-database.ts';
+export { changedConfState } from './data-dir/membership.ts';
 export {
   matchParts,
   openEtcdDatabase,
   type TakenLog,
   takeState,
   unneededUpTo,
-} from './data-dir/take-over.js';
-export { v2KeysOf } from './data-dir/v2-keys.js';
-export { type EtcdLog, isEtcdLogFile, readEtcdLog } from './data-dir/wal-reader.js';
-export { FIRST_LOG_FILE, newEtcdLog, newEtcdSnapshot, type Promises } from './data-dir/wal-writer.js';
-export { idOfText } from './entry/effects.js';
-export { EtcdEntries, type EtcdEntriesOptions } from './entry/etcd-entries.js';
-export { encodeMemberJson, type MemberJson, memberOf, parseMemberJson } from './entry/member-json.js';
-export { v2StoreOf } from './entry/v2-store.js';
-export { readV2Store, type V2Store } from './entry/v2-store-reader.js';
-export { KEY_BUCKET } from './snapshot/buckets.js';
-export { clusterVersionOf } from './snapshot/cluster-version.js';
-export { hashOfFile, type KeysHash } from './snapshot/file-hash.js';
-export { KeyRecords } from './snapshot/key-records.js';
-export { SnapshotError } from './snapshot/snapshot-error.js';
+} from './data-dir/take-over.ts';
+export { v2KeysOf } from './data-dir/v2-keys.ts';
+export { type EtcdLog, isEtcdLogFile, readEtcdLog } from './data-dir/wal-reader.ts';
+export { FIRST_LOG_FILE, newEtcdLog, newEtcdSnapshot, type Promises } from './data-dir/wal-writer.ts';
+export { idOfText } from './entry/effects.ts';
+export { EtcdEntries, type EtcdEntriesOptions } from './entry/etcd-entries.ts';
+export { encodeMemberJson, type MemberJson, memberOf, parseMemberJson } from './entry/member-json.ts';
+export { v2StoreOf } from './entry/v2-store.ts';
+export { readV2Store, type V2Store } from './entry/v2-store-reader.ts';
+export { KEY_BUCKET } from './snapshot/buckets.ts';
+export { clusterVersionOf } from './snapshot/cluster-version.ts';
+export { hashOfFile, type KeysHash } from './snapshot/file-hash.ts';
+export { KeyRecords } from './snapshot/key-records.ts';
+export { SnapshotError } from './snapshot/snapshot-error.ts';
 export {
   copyRecords,
   type Imported,
@@ -48,6 +48,6 @@ export {
   raiseRevision,
   snapshotTerm,
   writeMembership,
-} from './snapshot/snapshot-import.js';
-export { readSnapshotStatus, type SnapshotStatus } from './snapshot/snapshot-status.js';
-export { SnapshotFileWriter } from './snapshot/snapshot-writer.js';
+} from './snapshot/snapshot-import.ts';
+export { readSnapshotStatus, type SnapshotStatus } from './snapshot/snapshot-status.ts';
+export { SnapshotFileWriter } from './snapshot/snapshot-writer.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LeaseDeadlines } from './deadlines.js';
-import { Lessor } from './lessor.js';
+import { LeaseDeadlines } from './deadlines.ts';
+import { Lessor } from './lessor.ts';
 
 const EXTENSION_MS = 1000;
 

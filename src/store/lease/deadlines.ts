@@ -13,9 +13,9 @@
  * A new leader gives each lease what the log says is left of it and one election timeout (`extensionMs`) on top, in
  * which the old leader may still have answered. All times are lease time ({@link LeaseClock}).
  */
-import { assert } from '../../base/stdx/index.js';
-import type { Lease } from './lease.js';
-import type { LeaseListener, Lessor } from './lessor.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { Lease } from './lease.ts';
+import type { LeaseListener, Lessor } from './lessor.ts';
 import {
   CHECKPOINT_INTERVAL_MS,
   CHECKPOINT_STEP_MS,
@@ -23,8 +23,8 @@ import {
   REVOKE_RETRY_MS,
   SPREAD_ENDS_PER_SECOND,
   SPREAD_LEASES_MIN,
-} from './limits.js';
-import { WakeQueue } from './wake-queue.js';
+} from './limits.ts';
+import { WakeQueue } from './wake-queue.ts';
 
 /**
  * `renewed` means that the lease lives `ttl` seconds from now. `needs-checkpoint` means the same, but a checkpoint must

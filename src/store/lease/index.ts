@@ -5,8 +5,8 @@
  * is the leader's part, which tracks when each lease expires. It is not replicated, so a renewal needs no log entry.
  * `lease-clock.ts` stops the time while no lease can be renewed.
  */
-export { type DueLeases, LeaseDeadlines, type RenewStatus } from './deadlines.js';
-export type { Lease, LeaseState } from './lease.js';
-export { LeaseClock } from './lease-clock.js';
-export { LeaseIds } from './lease-ids.js';
-export { type GrantStatus, type LeaseListener, Lessor } from './lessor.js';
+export { type DueLeases, LeaseDeadlines, type RenewStatus } from './deadlines.ts';
+export type { Lease, LeaseState } from './lease.ts';
+export { LeaseClock } from './lease-clock.ts';
+export { LeaseIds } from './lease-ids.ts';
+export { type GrantStatus, type LeaseListener, Lessor } from './lessor.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../base/stdx/index.js';
-import { ItemSet } from './item-set.js';
+import { Prng } from '../../base/stdx/index.ts';
+import { ItemSet } from './item-set.ts';
 
 const ascending = (a: number, b: number): number => a - b;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LeaseClock } from './lease-clock.js';
+import { LeaseClock } from './lease-clock.ts';
 
 test('lease time runs while it is not held', () => {
   const clock = new LeaseClock(500, 1000);

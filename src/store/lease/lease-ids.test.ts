@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LeaseIds } from './lease-ids.js';
+import { LeaseIds } from './lease-ids.ts';
 
 test('an ID consists of the member, the start and a counter, and is positive', () => {
   const ids = new LeaseIds(0xab_8dcdn, 0x1ccae725f);

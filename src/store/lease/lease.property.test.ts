@@ -5,9 +5,9 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../base/stdx/index.js';
-import { LeaseDeadlines } from './deadlines.js';
-import { Lessor } from './lessor.js';
+import { Prng } from '../../base/stdx/index.ts';
+import { LeaseDeadlines } from './deadlines.ts';
+import { Lessor } from './lessor.ts';
 
 const MEMBERS = 3;
 const EXTENSION_MS = 1000;

@@ -1,4 +1,4 @@
-import { ItemSet } from './item-set.js';
+import { ItemSet } from './item-set.ts';
 
 /** The replicated part of a lease: equal on all members at the same index of the log. */
 export interface LeaseState {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../base/stdx/index.js';
-import { Lessor } from './lessor.js';
+import { Prng } from '../../base/stdx/index.ts';
+import { Lessor } from './lessor.ts';
 
 test('a grant is refused if it is too long, or its id is taken', () => {
   const lessor = new Lessor();

@@ -6,9 +6,9 @@
  * use time. The leader decides with {@link LeaseDeadlines} when a lease expires, and replicates that like any other
  * change.
  */
-import { assert, BucketHistogram, exponentialBounds } from '../../base/stdx/index.js';
-import { Lease, type LeaseState } from './lease.js';
-import { LEASE_TTL_MAX } from './limits.js';
+import { assert, BucketHistogram, exponentialBounds } from '../../base/stdx/index.ts';
+import { Lease, type LeaseState } from './lease.ts';
+import { LEASE_TTL_MAX } from './limits.ts';
 
 export type GrantStatus = 'ok' | 'ttl-too-large' | 'exists';
 

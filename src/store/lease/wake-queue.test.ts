@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../base/stdx/index.js';
-import { Lease } from './lease.js';
-import { WakeQueue } from './wake-queue.js';
+import { Prng } from '../../base/stdx/index.ts';
+import { Lease } from './lease.ts';
+import { WakeQueue } from './wake-queue.ts';
 
 test('the earliest deadline is first, after any additions, moves and removals', () => {
   for (let seed = 1; seed <= 50; seed++) {

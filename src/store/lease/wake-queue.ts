@@ -2,8 +2,8 @@
  * A binary heap of leases ordered by when they next need attention. Each lease knows its index, so that it can be
  * removed. A renewal does not touch the heap. A lease that wakes too early is simply reinserted.
  */
-import { assert, must } from '../../base/stdx/index.js';
-import type { Lease } from './lease.js';
+import { assert, must } from '../../base/stdx/index.ts';
+import type { Lease } from './lease.ts';
 
 export class WakeQueue {
   readonly #heap: Lease[] = [];

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { checkChange, type MembershipChange, makeChange } from './change.js';
-import { Cluster } from './cluster.js';
-import type { Member } from './member.js';
+import { checkChange, type MembershipChange, makeChange } from './change.ts';
+import { Cluster } from './cluster.ts';
+import type { Member } from './member.ts';
 
 const member = (id: bigint, isLearner = false): Member => ({
   id,

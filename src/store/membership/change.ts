@@ -2,9 +2,9 @@
  * Membership changes and their validation. A change is checked when its entry is applied, at the same index and against
  * the same list on every member, so all reach the same result regardless of what the proposer assumed.
  */
-import { unreachable } from '../../base/stdx/index.js';
-import type { Cluster } from './cluster.js';
-import type { Member } from './member.js';
+import { unreachable } from '../../base/stdx/index.ts';
+import type { Cluster } from './cluster.ts';
+import type { Member } from './member.ts';
 
 export type MembershipChange =
   /** `learnersMax` is what the proposer was configured with, and holds for this change on all members. */

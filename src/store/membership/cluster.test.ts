@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AssertionError } from '../../base/stdx/index.js';
-import { Cluster } from './cluster.js';
-import type { Member } from './member.js';
+import { AssertionError } from '../../base/stdx/index.ts';
+import { Cluster } from './cluster.ts';
+import type { Member } from './member.ts';
 
 const member = (id: bigint, name = ''): Member => ({
   id,

@@ -2,8 +2,8 @@
  * The members of the cluster. Changed only by committed entries, so that they are the same on every member at the same
  * index; kept in the backend with them.
  */
-import { assert, must } from '../../base/stdx/index.js';
-import type { Member } from './member.js';
+import { assert, must } from '../../base/stdx/index.ts';
+import type { Member } from './member.ts';
 
 export class Cluster {
   readonly #members = new Map<bigint, Member>();

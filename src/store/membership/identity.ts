@@ -2,7 +2,7 @@
  * Computes ids as the first eight bytes, big-endian, of a SHA-1. Equal bootstrap settings therefore yield equal ids on
  * every member, and members of different clusters can tell that they do not belong together.
  */
-import { encodeUtf8 } from '../../base/stdx/index.js';
+import { encodeUtf8 } from '../../base/stdx/index.ts';
 
 export type Sha1 = (bytes: Uint8Array) => Uint8Array;
 

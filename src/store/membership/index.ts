@@ -5,8 +5,8 @@
  * `strict-reconfiguration.ts` rejects changes that would cost the quorum. `identity.ts` computes member and cluster
  * IDs, and `etcd-release.ts` says which releases of etcd can be in a cluster with Quoin.
  */
-export { checkChange, type MembershipChange, type MembershipProblem, makeChange } from './change.js';
-export { Cluster } from './cluster.js';
+export { checkChange, type MembershipChange, type MembershipProblem, makeChange } from './change.ts';
+export { Cluster } from './cluster.ts';
 export {
   hasQuirk,
   OLDEST_RELEASE,
@@ -15,11 +15,11 @@ export {
   type Quirk,
   releaseProblem,
   UNKNOWN_RELEASE,
-} from './etcd-release.js';
-export type { Sha1 } from './identity.js';
-export { computeClusterId, computeMemberId } from './identity.js';
-export { isStarted, type Member } from './member.js';
-export { parsePeerUrls } from './peer-urls.js';
+} from './etcd-release.ts';
+export type { Sha1 } from './identity.ts';
+export { computeClusterId, computeMemberId } from './identity.ts';
+export { isStarted, type Member } from './member.ts';
+export { parsePeerUrls } from './peer-urls.ts';
 export {
   type ConnectedForMs,
   HEALTHY_AFTER_MS,
@@ -28,4 +28,4 @@ export {
   mayPromote,
   mayRemove,
   type StrictProblem,
-} from './strict-reconfiguration.js';
+} from './strict-reconfiguration.ts';

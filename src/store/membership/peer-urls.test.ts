@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parsePeerUrls } from './peer-urls.js';
+import { parsePeerUrls } from './peer-urls.ts';
 
 test('peer URLs are trimmed and sorted', () => {
   assert.deepEqual(parsePeerUrls([' http://b:2380', 'http://a:2380 ']), ['http://a:2380', 'http://b:2380']);

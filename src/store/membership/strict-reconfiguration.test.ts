@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster } from './cluster.js';
+import { Cluster } from './cluster.ts';
 import {
   type ConnectedForMs,
   HEALTHY_AFTER_MS,
@@ -8,7 +8,7 @@ import {
   mayLoseRelay,
   mayPromote,
   mayRemove,
-} from './strict-reconfiguration.js';
+} from './strict-reconfiguration.ts';
 
 /** `S` started voter, `u` voter that never ran, `L` learner; ids from 1. */
 function clusterOf(kinds: string): Cluster {

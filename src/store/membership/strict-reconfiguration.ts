@@ -3,8 +3,8 @@
  * (thesis 4.4). Unlike the checks in `change.ts`, they use one member's current view, before it proposes anything. The
  * rules are those of etcd 3.7.
  */
-import type { Cluster } from './cluster.js';
-import { isStarted, type Member } from './member.js';
+import type { Cluster } from './cluster.ts';
+import { isStarted, type Member } from './member.ts';
 
 export type StrictProblem = 'not-enough-started' | 'unhealthy' | 'relay';
 

@@ -5,7 +5,7 @@
  *
  * Reads see only committed transactions. Writers keep their own overlay of uncommitted changes.
  */
-import type { Tally } from './tally.js';
+import type { Tally } from './tally.ts';
 
 export const TABLES = ['key', 'meta', 'lease', 'auth', 'members', 'alarm'] as const;
 export type Table = (typeof TABLES)[number];

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ColdStore, KEYS, keyOf } from '../../../tests/support/fixtures/mvcc/cold-store.js';
-import { accepted, bytes } from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { ByteWriter, whenLoaded } from '../../base/stdx/index.js';
-import { SnapshotFileWriter } from '../formats/index.js';
-import { EVENT_DELETE, EVENT_PUT, Loads, type Store, WatchableStore, type WatchSpec } from './index.js';
+import { ColdStore, KEYS, keyOf } from '../../../tests/support/fixtures/mvcc/cold-store.ts';
+import { accepted, bytes } from '../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { ByteWriter, whenLoaded } from '../../base/stdx/index.ts';
+import { SnapshotFileWriter } from '../formats/index.ts';
+import { EVENT_DELETE, EVENT_PUT, Loads, type Store, WatchableStore, type WatchSpec } from './index.ts';
 
 async function repeat(step: () => boolean): Promise<void> {
   while (!(await whenLoaded(step)));

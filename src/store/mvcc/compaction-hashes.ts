@@ -3,9 +3,9 @@
  * the hash is therefore computed before each compaction, and the most recent ones are kept for later requests. They are
  * kept only in memory, so a compaction that resumes after a restart has none.
  */
-import { HashPass } from './hash-pass.js';
-import { COMPACTION_HASHES_MAX, HASHED_BYTES_MAX } from './limits.js';
-import type { StoreState } from './state.js';
+import { HashPass } from './hash-pass.ts';
+import { COMPACTION_HASHES_MAX, HASHED_BYTES_MAX } from './limits.ts';
+import type { StoreState } from './state.ts';
 
 export interface CompactionHash {
   readonly revision: number;

@@ -13,8 +13,8 @@
  * r is written to the backend as scheduled with or before the first delete, as finished with the last one: a restart
  * in between begins the pass again.
  */
-import { assert, ByteWriter } from '../../base/stdx/index.js';
-import type { BackendTransaction } from './backend.js';
+import { assert, ByteWriter } from '../../base/stdx/index.ts';
+import type { BackendTransaction } from './backend.ts';
 import {
   HASHED_BYTES_PER_DELETE,
   LARGE_DELETES_MIN,
@@ -23,9 +23,9 @@ import {
   PENDING_DELETES_MIN,
   PENDING_DELETES_PER_PUT,
   SCANS_PER_DELETE,
-} from './limits.js';
-import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
-import type { StoreState } from './state.js';
+} from './limits.ts';
+import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.ts';
+import type { StoreState } from './state.ts';
 
 export const SCHEDULED_COMPACT_KEY = latin1('scheduledCompactRev');
 export const FINISHED_COMPACT_KEY = latin1('finishedCompactRev');

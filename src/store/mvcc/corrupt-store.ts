@@ -1,6 +1,6 @@
-import { DamageError } from '../../base/stdx/index.js';
-import type { BackendReader, Table } from './backend.js';
-import { isRevisionKey, mainOfRevisionKey } from './records/revision-key.js';
+import { DamageError } from '../../base/stdx/index.ts';
+import type { BackendReader, Table } from './backend.ts';
+import { isRevisionKey, mainOfRevisionKey } from './records/revision-key.ts';
 
 /** The backend holds something that no store wrote, or lacks something. The message names the record. */
 export class CorruptStoreError extends DamageError {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../tests/support/fixtures/mvcc/map-backend.js';
-import type { BackendTransaction } from './backend.js';
-import { FLUSHED_AT_ONCE_PER_SLICE_KEY } from './limits.js';
-import { Store } from './store.js';
+import { MapBackend } from '../../../tests/support/fixtures/mvcc/map-backend.ts';
+import type { BackendTransaction } from './backend.ts';
+import { FLUSHED_AT_ONCE_PER_SLICE_KEY } from './limits.ts';
+import { Store } from './store.ts';
 
 const SLICE_KEYS = 4;
 

@@ -1,16 +1,16 @@
-import { allocateBytes, assert, EMPTY_BYTES, type Loading, noteActivity } from '../../base/stdx/index.js';
-import { type BackendTransaction, OUTLINED_BYTES_MAX, type Table } from './backend.js';
-import type { Compaction } from './compaction.js';
+import { allocateBytes, assert, EMPTY_BYTES, type Loading, noteActivity } from '../../base/stdx/index.ts';
+import { type BackendTransaction, OUTLINED_BYTES_MAX, type Table } from './backend.ts';
+import type { Compaction } from './compaction.ts';
 import {
   FLUSHED_AT_ONCE_PER_SLICE_KEY,
   FLUSHED_PART_BYTES_MAX,
   FLUSHED_PER_SLICE_KEY,
   TOMBSTONE_BUFFER_BYTES,
-} from './limits.js';
-import { Loads } from './loads.js';
-import { keyFieldBytes, putKeyField } from './records/key-value.js';
-import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
-import type { StoreState } from './state.js';
+} from './limits.ts';
+import { Loads } from './loads.ts';
+import { keyFieldBytes, putKeyField } from './records/key-value.ts';
+import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.ts';
+import type { StoreState } from './state.ts';
 
 export interface CapturedFlush {
   /** Starts to load the stored records that {@link write} reads. Ask again after each load. */

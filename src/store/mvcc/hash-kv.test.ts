@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../tests/support/fixtures/mvcc/map-backend.js';
-import { bytesOf } from '../../../tests/support/fixtures/mvcc/naive-store.js';
-import { HASHED_AT_ONCE_BYTES } from './limits.js';
-import { Store } from './store.js';
+import { MapBackend } from '../../../tests/support/fixtures/mvcc/map-backend.ts';
+import { bytesOf } from '../../../tests/support/fixtures/mvcc/naive-store.ts';
+import { HASHED_AT_ONCE_BYTES } from './limits.ts';
+import { Store } from './store.ts';
 
 function put(store: Store, key: string, value: string): void {
   const k = bytesOf(key);

@@ -1,7 +1,7 @@
-import type { CompactionHashes } from './compaction-hashes.js';
-import { HashPass } from './hash-pass.js';
-import type { RangeStatus } from './range/range-query.js';
-import type { StoreState } from './state.js';
+import type { CompactionHashes } from './compaction-hashes.ts';
+import { HashPass } from './hash-pass.ts';
+import type { RangeStatus } from './range/range-query.ts';
+import type { StoreState } from './state.ts';
 
 /** The store's current parts. */
 export interface HashedParts {

@@ -1,14 +1,14 @@
-import { RunningCrc32c } from '../../base/stdx/index.js';
+import { RunningCrc32c } from '../../base/stdx/index.ts';
 import {
   HASHED_AT_ONCE_BYTES,
   HASHED_BYTES_PER_DELETE,
   HASHED_PER_DELETE,
   SCANS_PER_DELETE,
-} from './limits.js';
-import { keyFieldBytes } from './records/key-value.js';
-import { LogRecord } from './records/log-record.js';
-import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
-import type { StoreState } from './state.js';
+} from './limits.ts';
+import { keyFieldBytes } from './records/key-value.ts';
+import { LogRecord } from './records/log-record.ts';
+import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.ts';
+import type { StoreState } from './state.ts';
 
 /** The table's name, which is the first input to every hash. */
 const TABLE_NAME = new Uint8Array([0x6b, 0x65, 0x79]);

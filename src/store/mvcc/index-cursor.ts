@@ -4,13 +4,13 @@
  * numbers stay valid.
  */
 
-import { EMPTY_BYTES, type KeySpan, type Loading, rangeOfSpan } from '../../base/stdx/index.js';
-import { Interval } from './interval.js';
-import { NO_PAGE } from './key-index/page-pool.js';
-import { Loads } from './loads.js';
-import type { KeyValueCursor } from './records/key-value-cursor.js';
-import { StoredKeyValue } from './records/stored-key-value.js';
-import type { StoreState } from './state.js';
+import { EMPTY_BYTES, type KeySpan, type Loading, rangeOfSpan } from '../../base/stdx/index.ts';
+import { Interval } from './interval.ts';
+import { NO_PAGE } from './key-index/page-pool.ts';
+import { Loads } from './loads.ts';
+import type { KeyValueCursor } from './records/key-value-cursor.ts';
+import { StoredKeyValue } from './records/stored-key-value.ts';
+import type { StoreState } from './state.ts';
 
 const READ_AHEAD_KEYS = 32;
 const CACHE_LINE_BYTES = 64;

@@ -22,21 +22,21 @@ export type {
   RunningDefragmentation,
   StagedBackend,
   Table,
-} from './backend.js';
-export { OUTLINED_BYTES_MAX, TABLES } from './backend.js';
-export type { CommitListener, CommittedRevision, RevisionRecord } from './commit-listener.js';
-export type { CompactionHash } from './compaction-hashes.js';
-export { CorruptStoreError, describeRecord } from './corrupt-store.js';
-export type { CapturedFlush } from './flush.js';
-export { HashKvRun } from './hash-kv.js';
-export type { IndexCursor } from './index-cursor.js';
-export type { ImageWriter } from './index-image/image-writer.js';
-export type { IndexImages } from './index-image/index-images.js';
-export type { LeaseChangeListener } from './lease-listener.js';
-export { LiveRecords } from './live-records.js';
-export { Loads } from './loads.js';
-export { RangePage } from './range/range-page.js';
-export type { RangeStatus, SortOrder, SortTarget } from './range/range-query.js';
+} from './backend.ts';
+export { OUTLINED_BYTES_MAX, TABLES } from './backend.ts';
+export type { CommitListener, CommittedRevision, RevisionRecord } from './commit-listener.ts';
+export type { CompactionHash } from './compaction-hashes.ts';
+export { CorruptStoreError, describeRecord } from './corrupt-store.ts';
+export type { CapturedFlush } from './flush.ts';
+export { HashKvRun } from './hash-kv.ts';
+export type { IndexCursor } from './index-cursor.ts';
+export type { ImageWriter } from './index-image/image-writer.ts';
+export type { IndexImages } from './index-image/index-images.ts';
+export type { LeaseChangeListener } from './lease-listener.ts';
+export { LiveRecords } from './live-records.ts';
+export { Loads } from './loads.ts';
+export { RangePage } from './range/range-page.ts';
+export type { RangeStatus, SortOrder, SortTarget } from './range/range-query.ts';
 export {
   RangeQuery,
   SORT_ASCEND,
@@ -47,11 +47,11 @@ export {
   SORT_BY_VERSION,
   SORT_DESCEND,
   SORT_NONE,
-} from './range/range-query.js';
-export type { RangeRun } from './range/range-run.js';
-export { CheckedRecord } from './records/checked-record.js';
-export { KeyValueFields } from './records/key-value.js';
-export type { KeyValueCursor } from './records/key-value-cursor.js';
+} from './range/range-query.ts';
+export type { RangeRun } from './range/range-run.ts';
+export { CheckedRecord } from './records/checked-record.ts';
+export { KeyValueFields } from './records/key-value.ts';
+export type { KeyValueCursor } from './records/key-value-cursor.ts';
 export {
   isRevisionKey,
   mainOfRevisionKey,
@@ -59,15 +59,15 @@ export {
   REVISION_KEY_BYTES,
   subOfRevisionKey,
   TOMBSTONE_KEY_BYTES,
-} from './records/revision-key.js';
-export type { Scrub } from './scrub.js';
-export type { CompactStatus } from './store.js';
-export { Store } from './store.js';
-export { StoreBuilder } from './store-builder.js';
-export { StoreCounters } from './store-counters.js';
-export type { StoreOptions } from './store-options.js';
-export { TableScan } from './table-scan.js';
-export { revisionHash, Tally } from './tally.js';
+} from './records/revision-key.ts';
+export type { Scrub } from './scrub.ts';
+export type { CompactStatus } from './store.ts';
+export { Store } from './store.ts';
+export { StoreBuilder } from './store-builder.ts';
+export { StoreCounters } from './store-counters.ts';
+export type { StoreOptions } from './store-options.ts';
+export { TableScan } from './table-scan.ts';
+export { revisionHash, Tally } from './tally.ts';
 export type {
   EventPieces,
   LongEvents,
@@ -77,5 +77,5 @@ export type {
   WatchReader,
   WatchSink,
   WatchSpec,
-} from './watch/index.js';
-export { bytesOfWatcher, EVENT_DELETE, EVENT_PUT, WatchableStore } from './watch/index.js';
+} from './watch/index.ts';
+export { bytesOfWatcher, EVENT_DELETE, EVENT_PUT, WatchableStore } from './watch/index.ts';

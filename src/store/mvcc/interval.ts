@@ -1,7 +1,7 @@
-import { type ByteWriter, compareSlices } from '../../base/stdx/index.js';
-import type { OrderedIndex } from './key-index/ordered-index.js';
-import { NO_PAGE } from './key-index/page-pool.js';
-import type { RangeQuery } from './range/range-query.js';
+import { type ByteWriter, compareSlices } from '../../base/stdx/index.ts';
+import type { OrderedIndex } from './key-index/ordered-index.ts';
+import { NO_PAGE } from './key-index/page-pool.ts';
+import type { RangeQuery } from './range/range-query.ts';
 
 /**
  * A walk over the ids of a key interval, leaf by leaf:

@@ -1,7 +1,7 @@
 /** Finds the records that hold a live key, for tools that read a file once and keep neither values nor a history. */
-import { ByteWriter } from '../../base/stdx/index.js';
-import { KeyIndex } from './key-index/key-index.js';
-import { CheckedRecord } from './records/checked-record.js';
+import { ByteWriter } from '../../base/stdx/index.ts';
+import { KeyIndex } from './key-index/key-index.ts';
+import { CheckedRecord } from './records/checked-record.ts';
 
 export class LiveRecords {
   /** The number of live keys. */

@@ -1,11 +1,11 @@
 /** Starts the loads for several records together, because a disk serves scattered reads in parallel. */
-import { attempt, type Loading } from '../../base/stdx/index.js';
+import { attempt, type Loading } from '../../base/stdx/index.ts';
 import {
   LOADED_BYTES_MAX,
   LOOK_AHEAD_BYTES_MAX,
   LOOK_AHEAD_MISSES_MAX,
   LOOK_AHEAD_RECORDS_MAX,
-} from './limits.js';
+} from './limits.ts';
 
 export class Loads {
   /** The newest load. The others usually end before it. */

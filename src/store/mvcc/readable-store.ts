@@ -1,21 +1,21 @@
 /** The read half of the store: keys, ranges and history. `store.ts` describes the whole store and adds the writes. */
 
-import { assert, type ByteWriter } from '../../base/stdx/index.js';
-import type { RevisionRecord } from './commit-listener.js';
-import { IndexCursor } from './index-cursor.js';
-import { Interval } from './interval.js';
-import { NO_PAGE } from './key-index/page-pool.js';
-import type { Loads } from './loads.js';
-import { RangeReader } from './range/range.js';
-import type { RangePage } from './range/range-page.js';
-import type { RangeQuery } from './range/range-query.js';
-import { beginRange, type RangedParts, type RangeRun } from './range/range-run.js';
-import { leaseOf } from './records/key-value.js';
-import type { KeyValueCursor } from './records/key-value-cursor.js';
-import { LogRecord } from './records/log-record.js';
-import { StoredKeyValue } from './records/stored-key-value.js';
-import { type ScanPlace, scanLog } from './scan-log.js';
-import type { StoreState } from './state.js';
+import { assert, type ByteWriter } from '../../base/stdx/index.ts';
+import type { RevisionRecord } from './commit-listener.ts';
+import { IndexCursor } from './index-cursor.ts';
+import { Interval } from './interval.ts';
+import { NO_PAGE } from './key-index/page-pool.ts';
+import type { Loads } from './loads.ts';
+import { RangeReader } from './range/range.ts';
+import type { RangePage } from './range/range-page.ts';
+import type { RangeQuery } from './range/range-query.ts';
+import { beginRange, type RangedParts, type RangeRun } from './range/range-run.ts';
+import { leaseOf } from './records/key-value.ts';
+import type { KeyValueCursor } from './records/key-value-cursor.ts';
+import { LogRecord } from './records/log-record.ts';
+import { StoredKeyValue } from './records/stored-key-value.ts';
+import { type ScanPlace, scanLog } from './scan-log.ts';
+import type { StoreState } from './state.ts';
 
 export abstract class ReadableStore {
   #state: StoreState;

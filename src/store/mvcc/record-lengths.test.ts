@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../tests/support/fixtures/mvcc/map-backend.js';
-import { concatBytes, EMPTY_BYTES, Prng } from '../../base/stdx/index.js';
-import type { BackendSnapshot } from './backend.js';
-import { LENGTHS_AT_ONCE } from './limits.js';
-import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
-import { Store } from './store.js';
+import { MapBackend } from '../../../tests/support/fixtures/mvcc/map-backend.ts';
+import { concatBytes, EMPTY_BYTES, Prng } from '../../base/stdx/index.ts';
+import type { BackendSnapshot } from './backend.ts';
+import { LENGTHS_AT_ONCE } from './limits.ts';
+import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.ts';
+import { Store } from './store.ts';
 
 const lineOf = (key: Uint8Array, valueBytes: number): string => `${key.toHex()} ${valueBytes}`;
 

@@ -4,13 +4,13 @@
  * The log and the view agree on everything that was committed when the view was created, until a compaction removes
  * something. The caller reads the remaining records from the view.
  */
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
-import type { BackendReader, BackendSnapshot, KnownRecords } from './backend.js';
-import type { Compaction } from './compaction.js';
-import { committedRecord } from './corrupt-store.js';
-import { LENGTHS_AT_ONCE, LENGTHS_PER_READ } from './limits.js';
-import { putRevisionKey, REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
-import type { StoreState } from './state.js';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
+import type { BackendReader, BackendSnapshot, KnownRecords } from './backend.ts';
+import type { Compaction } from './compaction.ts';
+import { committedRecord } from './corrupt-store.ts';
+import { LENGTHS_AT_ONCE, LENGTHS_PER_READ } from './limits.ts';
+import { putRevisionKey, REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.ts';
+import type { StoreState } from './state.ts';
 
 /** A view of the store's backend, with what the store knows of its records. */
 export function knownView(state: StoreState, compaction: Compaction): BackendSnapshot {

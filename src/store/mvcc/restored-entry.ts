@@ -1,5 +1,5 @@
-import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
-import type { StoreState } from './state.js';
+import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.ts';
+import type { StoreState } from './state.ts';
 
 /**
  * Adds a backend record to the log and the counters, as its key's newest so far. `previous` is the sequence number of

@@ -1,9 +1,9 @@
 /** Scans changes in revision order, for watchers that are catching up. */
-import { attempt, type Loading } from '../../base/stdx/index.js';
-import type { RevisionRecord } from './commit-listener.js';
-import { SCANNED_IN_REVISION_MAX, SKIPPED_RECORD_WEIGHT } from './limits.js';
-import type { LogRecord } from './records/log-record.js';
-import type { StoreState } from './state.js';
+import { attempt, type Loading } from '../../base/stdx/index.ts';
+import type { RevisionRecord } from './commit-listener.ts';
+import { SCANNED_IN_REVISION_MAX, SKIPPED_RECORD_WEIGHT } from './limits.ts';
+import type { LogRecord } from './records/log-record.ts';
+import type { StoreState } from './state.ts';
 
 export interface ScanPlace {
   /** The sequence number at which a scan resumes within a revision, or 0 at its beginning. */

@@ -3,11 +3,11 @@
  * records of the `key` table are looked up as a read would do it, which also tests the path to each of them.
  */
 
-import { type BackendSnapshot, TABLES } from './backend.js';
-import { committedRecord } from './corrupt-store.js';
-import { putRevisionKey, REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
-import type { StoreState } from './state.js';
-import { TableScan } from './table-scan.js';
+import { type BackendSnapshot, TABLES } from './backend.ts';
+import { committedRecord } from './corrupt-store.ts';
+import { putRevisionKey, REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.ts';
+import type { StoreState } from './state.ts';
+import { TableScan } from './table-scan.ts';
 
 /** What a record costs besides its bytes, expressed in bytes. */
 const RECORD_COST_BYTES = 512;

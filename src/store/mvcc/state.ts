@@ -1,6 +1,6 @@
-import { assert } from '../../base/stdx/index.js';
-import type { Backend } from './backend.js';
-import { KeyIndex } from './key-index/key-index.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { Backend } from './backend.ts';
+import { KeyIndex } from './key-index/key-index.ts';
 import {
   HALF_PAGE_RECORD_BYTES,
   RING_BYTES_DEFAULT,
@@ -8,17 +8,17 @@ import {
   RING_BYTES_PER_LIVE_BYTE,
   SLICE_KEYS,
   SORTING_BYTES_PER_KEY,
-} from './limits.js';
-import type { Loads } from './loads.js';
-import { keyFieldBytes } from './records/key-value.js';
-import { NARROW_ENTRY_BYTES } from './records/log-chunk.js';
-import { RecordSource } from './records/record-source.js';
-import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
-import { RevisionLog } from './records/revision-log.js';
-import { SlabRing } from './records/slab-ring.js';
-import { SliceBudget } from './slice-budget.js';
-import { StoreCounters } from './store-counters.js';
-import type { StoreOptions } from './store-options.js';
+} from './limits.ts';
+import type { Loads } from './loads.ts';
+import { keyFieldBytes } from './records/key-value.ts';
+import { NARROW_ENTRY_BYTES } from './records/log-chunk.ts';
+import { RecordSource } from './records/record-source.ts';
+import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.ts';
+import { RevisionLog } from './records/revision-log.ts';
+import { SlabRing } from './records/slab-ring.ts';
+import { SliceBudget } from './slice-budget.ts';
+import { StoreCounters } from './store-counters.ts';
+import type { StoreOptions } from './store-options.ts';
 
 /**
  * The state that a store's parts share.

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../tests/support/fixtures/mvcc/map-backend.js';
-import { AssertionError, encodeUtf8, Prng } from '../../base/stdx/index.js';
-import { CorruptStoreError } from './corrupt-store.js';
-import { Store } from './store.js';
-import type { StoreBuilder } from './store-builder.js';
+import { MapBackend } from '../../../tests/support/fixtures/mvcc/map-backend.ts';
+import { AssertionError, encodeUtf8, Prng } from '../../base/stdx/index.ts';
+import { CorruptStoreError } from './corrupt-store.ts';
+import { Store } from './store.ts';
+import type { StoreBuilder } from './store-builder.ts';
 
 const NO_KEY = new Uint8Array(0);
 

@@ -3,25 +3,25 @@
  * arrive in revision order, which is the log's order. Keys are added to the hash as they appear, and are sorted and
  * bulk-loaded into the tree at the end, which is far cheaper than inserting them one by one.
  */
-import { assert, copyOf, EMPTY_BYTES, MalformedError } from '../../base/stdx/index.js';
-import type { Backend, BackendReader } from './backend.js';
-import { Compaction, FINISHED_COMPACT_KEY, SCHEDULED_COMPACT_KEY } from './compaction.js';
-import { CorruptStoreError, committedRecord } from './corrupt-store.js';
-import { UNKNOWN_VERSION } from './index-image/image-format.js';
-import { ImageReader } from './index-image/image-reader.js';
-import { IndexImages } from './index-image/index-images.js';
-import { sortIds } from './range/sort-ids.js';
-import { CheckedRecord } from './records/checked-record.js';
+import { assert, copyOf, EMPTY_BYTES, MalformedError } from '../../base/stdx/index.ts';
+import type { Backend, BackendReader } from './backend.ts';
+import { Compaction, FINISHED_COMPACT_KEY, SCHEDULED_COMPACT_KEY } from './compaction.ts';
+import { CorruptStoreError, committedRecord } from './corrupt-store.ts';
+import { UNKNOWN_VERSION } from './index-image/image-format.ts';
+import { ImageReader } from './index-image/image-reader.ts';
+import { IndexImages } from './index-image/index-images.ts';
+import { sortIds } from './range/sort-ids.ts';
+import { CheckedRecord } from './records/checked-record.ts';
 import {
   isRevisionKey,
   mainOfRevisionKey,
   putRevisionKey,
   REVISION_KEY_BYTES,
-} from './records/revision-key.js';
-import { addRestored } from './restored-entry.js';
-import { StoreState } from './state.js';
-import type { StoreOptions } from './store-options.js';
-import { revisionHash, Tally } from './tally.js';
+} from './records/revision-key.ts';
+import { addRestored } from './restored-entry.ts';
+import { StoreState } from './state.ts';
+import type { StoreOptions } from './store-options.ts';
+import { revisionHash, Tally } from './tally.ts';
 
 /** The keys visited between two pauses. They take a fraction of a millisecond. */
 const LIVES_PER_SLICE = 4096;

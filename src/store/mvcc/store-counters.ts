@@ -1,4 +1,4 @@
-import { EARNED_PER_BYTE, EARNED_PER_PUT, HASHED_BYTES_PER_DELETE } from './limits.js';
+import { EARNED_PER_BYTE, EARNED_PER_PUT, HASHED_BYTES_PER_DELETE } from './limits.ts';
 
 /** Counts a store's operations since its creation. The counts survive a replacement of its content. */
 export class StoreCounters {

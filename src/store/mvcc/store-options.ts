@@ -1,4 +1,4 @@
-import type { StoreCounters } from './store-counters.js';
+import type { StoreCounters } from './store-counters.ts';
 
 export interface StoreOptions {
   /** Bytes of the newest records kept in memory for reads. More is held only until it is committed. */

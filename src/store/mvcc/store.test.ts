@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../tests/support/fixtures/mvcc/map-backend.js';
-import { bytesOf } from '../../../tests/support/fixtures/mvcc/naive-store.js';
-import { ByteReader, ByteWriter } from '../../base/stdx/index.js';
-import { revisionValue } from './compaction.js';
-import { CorruptStoreError } from './corrupt-store.js';
-import { RING_BYTES_MIN, SLAB_BYTES } from './limits.js';
-import { RangeQuery } from './range/range-query.js';
-import { KeyValueFields } from './records/key-value.js';
-import { putRevisionKey } from './records/revision-key.js';
-import { Store } from './store.js';
+import { MapBackend } from '../../../tests/support/fixtures/mvcc/map-backend.ts';
+import { bytesOf } from '../../../tests/support/fixtures/mvcc/naive-store.ts';
+import { ByteReader, ByteWriter } from '../../base/stdx/index.ts';
+import { revisionValue } from './compaction.ts';
+import { CorruptStoreError } from './corrupt-store.ts';
+import { RING_BYTES_MIN, SLAB_BYTES } from './limits.ts';
+import { RangeQuery } from './range/range-query.ts';
+import { KeyValueFields } from './records/key-value.ts';
+import { putRevisionKey } from './records/revision-key.ts';
+import { Store } from './store.ts';
 
 const NONE = new Uint8Array(0);
 

@@ -14,26 +14,26 @@
  * The store is deterministic and synchronous except for `flush`. It knows no clock and no request. This file has the writes and
  * the maintenance; the reads are in `readable-store.ts`.
  */
-import { assert } from '../../base/stdx/index.js';
-import type { Backend, BackendSnapshot, BackendTransaction } from './backend.js';
-import type { CommitListener } from './commit-listener.js';
-import { Compaction } from './compaction.js';
-import { type CompactionHash, CompactionHashes } from './compaction-hashes.js';
-import { type CapturedFlush, captureFlush } from './flush.js';
-import { HashKvRun } from './hash-kv.js';
-import { IndexImages } from './index-image/index-images.js';
-import type { LeaseChangeListener } from './lease-listener.js';
-import { HASHED_PER_DELETE } from './limits.js';
-import type { RangeStatus } from './range/range-query.js';
-import { ReadableStore } from './readable-store.js';
-import { knownView } from './record-lengths.js';
-import { Scrub } from './scrub.js';
-import type { SliceBudget } from './slice-budget.js';
-import { StoreState } from './state.js';
-import { StoreBuilder } from './store-builder.js';
-import { StoreCounters } from './store-counters.js';
-import type { StoreOptions } from './store-options.js';
-import { type KeyValueVisitor, WriteTxn } from './write-txn.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { Backend, BackendSnapshot, BackendTransaction } from './backend.ts';
+import type { CommitListener } from './commit-listener.ts';
+import { Compaction } from './compaction.ts';
+import { type CompactionHash, CompactionHashes } from './compaction-hashes.ts';
+import { type CapturedFlush, captureFlush } from './flush.ts';
+import { HashKvRun } from './hash-kv.ts';
+import { IndexImages } from './index-image/index-images.ts';
+import type { LeaseChangeListener } from './lease-listener.ts';
+import { HASHED_PER_DELETE } from './limits.ts';
+import type { RangeStatus } from './range/range-query.ts';
+import { ReadableStore } from './readable-store.ts';
+import { knownView } from './record-lengths.ts';
+import { Scrub } from './scrub.ts';
+import type { SliceBudget } from './slice-budget.ts';
+import { StoreState } from './state.ts';
+import { StoreBuilder } from './store-builder.ts';
+import { StoreCounters } from './store-counters.ts';
+import type { StoreOptions } from './store-options.ts';
+import { type KeyValueVisitor, WriteTxn } from './write-txn.ts';
 
 /** As in etcd, compacting at the revision of the last compaction also yields `compacted`. */
 export type CompactStatus = RangeStatus;

@@ -1,6 +1,6 @@
 /** A scan of a table that can stop or be interrupted at any record, and then be resumed. */
-import { ByteWriter, EMPTY_BYTES, successorOf } from '../../base/stdx/index.js';
-import type { BackendReader, Table } from './backend.js';
+import { ByteWriter, EMPTY_BYTES, successorOf } from '../../base/stdx/index.ts';
+import type { BackendReader, Table } from './backend.ts';
 
 export class TableScan {
   /** Where the scan continues. */

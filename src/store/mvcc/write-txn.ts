@@ -1,9 +1,9 @@
-import { assert } from '../../base/stdx/index.js';
-import type { CommitListener } from './commit-listener.js';
-import { Interval } from './interval.js';
-import { NO_PAGE } from './key-index/page-pool.js';
-import type { LeaseChangeListener } from './lease-listener.js';
-import { RING_TOMBSTONE_BYTES_MAX } from './limits.js';
+import { assert } from '../../base/stdx/index.ts';
+import type { CommitListener } from './commit-listener.ts';
+import { Interval } from './interval.ts';
+import { NO_PAGE } from './key-index/page-pool.ts';
+import type { LeaseChangeListener } from './lease-listener.ts';
+import { RING_TOMBSTONE_BYTES_MAX } from './limits.ts';
 import {
   framedBytesMax,
   keyFieldBytes,
@@ -11,12 +11,12 @@ import {
   type Span,
   writeKeyValue,
   writeTombstone,
-} from './records/key-value.js';
-import type { KeyValueCursor } from './records/key-value-cursor.js';
-import { CommittedEntries } from './records/log-record.js';
-import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
-import { StoredKeyValue } from './records/stored-key-value.js';
-import type { StoreState } from './state.js';
+} from './records/key-value.ts';
+import type { KeyValueCursor } from './records/key-value-cursor.ts';
+import { CommittedEntries } from './records/log-record.ts';
+import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.ts';
+import { StoredKeyValue } from './records/stored-key-value.ts';
+import type { StoreState } from './state.ts';
 
 const MASK_32 = 0xffffffffn;
 

@@ -10,7 +10,7 @@ import {
   StateMachineFixture,
   TERM,
   txnOp,
-} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
+} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
 import {
   AlarmAction,
   type AlarmMember,
@@ -21,10 +21,10 @@ import {
   LeaseRevokeRequest,
   PutRequest,
   RequestKind,
-} from '../../rpc/wire/index.js';
-import { Reason } from '../../rpc/wire/refusal.js';
-import { Alarms } from './alarms.js';
-import { costOfTxn } from './request-cost.js';
+} from '../../rpc/wire/index.ts';
+import { Reason } from '../../rpc/wire/refusal.ts';
+import { Alarms } from './alarms.ts';
+import { costOfTxn } from './request-cost.ts';
 
 const { GET, ACTIVATE, DEACTIVATE } = AlarmAction;
 const { NONE, NOSPACE, CORRUPT } = AlarmType;

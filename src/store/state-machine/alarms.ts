@@ -4,7 +4,7 @@
  * Reads are still served.
  */
 
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
 import {
   AlarmAction,
   AlarmMember,
@@ -15,9 +15,9 @@ import {
   type Refusal,
   type ReplicatedRequestView,
   RequestKind,
-} from '../../rpc/wire/index.js';
-import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
-import { costOfTxn } from './request-cost.js';
+} from '../../rpc/wire/index.ts';
+import type { BackendReader, BackendTransaction } from '../mvcc/index.ts';
+import { costOfTxn } from './request-cost.ts';
 
 const KNOWN = new Set<number>([AlarmType.NOSPACE, AlarmType.CORRUPT]);
 

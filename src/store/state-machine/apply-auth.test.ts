@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeUtf8 } from '../../base/stdx/index.js';
+import { encodeUtf8 } from '../../base/stdx/index.ts';
 import {
   AuthEnableRequest,
   AuthRoleAddRequest,
@@ -11,11 +11,11 @@ import {
   AuthUserGrantRoleRequest,
   RequestKind,
   TokenIssue,
-} from '../../rpc/wire/index.js';
-import { AuthStore } from '../auth/index.js';
-import { MemoryBackend } from '../storage/index.js';
-import { applyAuth } from './apply-auth.js';
-import { PersistedAuth } from './persisted-auth.js';
+} from '../../rpc/wire/index.ts';
+import { AuthStore } from '../auth/index.ts';
+import { MemoryBackend } from '../storage/index.ts';
+import { applyAuth } from './apply-auth.ts';
+import { PersistedAuth } from './persisted-auth.ts';
 
 const HASH = encodeUtf8('$2b$04$hash');
 const hashedPassword = HASH.toBase64();

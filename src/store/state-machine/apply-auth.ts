@@ -3,7 +3,7 @@
  * has already hashed or checked any password, so applying an entry is deterministic.
  */
 
-import { assert, decodeBase64, EMPTY_BYTES, encodeLossless } from '../../base/stdx/index.js';
+import { assert, decodeBase64, EMPTY_BYTES, encodeLossless } from '../../base/stdx/index.ts';
 import {
   AS_OF_ENTRY,
   AuthRoleAddRequest,
@@ -20,9 +20,9 @@ import {
   type Refusal,
   RequestKind,
   TokenIssue,
-} from '../../rpc/wire/index.js';
-import type { Access, AuthRefusal, AuthStore, Credentials } from '../auth/index.js';
-import { authReason } from './auth-reason.js';
+} from '../../rpc/wire/index.ts';
+import type { Access, AuthRefusal, AuthStore, Credentials } from '../auth/index.ts';
+import { authReason } from './auth-reason.ts';
 
 /** Keeps the authentication tokens, which are not part of the replicated state. */
 export interface LoginListener {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { StateMachineFixture } from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { AssertionError } from '../../base/stdx/index.js';
-import type { ConfChange, ConfChangeType } from '../../raft/index.js';
-import { Member, MemberChange, MemberChangeVerdict } from '../../rpc/wire/index.js';
-import { Reason } from '../../rpc/wire/refusal.js';
-import { Cluster } from '../membership/index.js';
-import { changeMembers, NO_CHANGE } from './apply-conf-change.js';
+import { StateMachineFixture } from '../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { AssertionError } from '../../base/stdx/index.ts';
+import type { ConfChange, ConfChangeType } from '../../raft/index.ts';
+import { Member, MemberChange, MemberChangeVerdict } from '../../rpc/wire/index.ts';
+import { Reason } from '../../rpc/wire/refusal.ts';
+import { Cluster } from '../membership/index.ts';
+import { changeMembers, NO_CHANGE } from './apply-conf-change.ts';
 
 const URLS = { 1: ['http://one:2380'], 2: ['http://two:2380'], 3: ['http://three:2380'] };
 

@@ -3,9 +3,9 @@
  * configuration and the member list always have the same members.
  */
 
-import { assert, EMPTY_BYTES } from '../../base/stdx/index.js';
-import { type ConfChange, type ConfChangeStep, isLeaveJoint } from '../../raft/index.js';
-import { MemberChange, MemberChangeVerdict, Reason, type Refusal } from '../../rpc/wire/index.js';
+import { assert, EMPTY_BYTES } from '../../base/stdx/index.ts';
+import { type ConfChange, type ConfChangeStep, isLeaveJoint } from '../../raft/index.ts';
+import { MemberChange, MemberChangeVerdict, Reason, type Refusal } from '../../rpc/wire/index.ts';
 import {
   type Cluster,
   checkChange,
@@ -13,7 +13,7 @@ import {
   type MembershipChange,
   type MembershipProblem,
   makeChange,
-} from '../membership/index.js';
+} from '../membership/index.ts';
 
 export interface ConfChangeOutcome {
   /** 0 if no caller waits for it anywhere. */

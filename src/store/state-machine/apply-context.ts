@@ -1,13 +1,13 @@
 /** What the functions that apply an entry share: the state, buffers for the response, and the rest of a sliced entry. */
 
-import { assert, ByteWriter, type Loading, type PieceFile, Status } from '../../base/stdx/index.js';
-import type { Refusal } from '../../rpc/wire/index.js';
-import type { Lessor } from '../lease/index.js';
-import type { Store } from '../mvcc/index.js';
-import type { HeaderWriter } from './response.js';
-import { type LongOutcome, ResponseBuilder } from './response-builder.js';
-import type { Slices } from './slices.js';
-import type { TxnView } from './txn/choose-path.js';
+import { assert, ByteWriter, type Loading, type PieceFile, Status } from '../../base/stdx/index.ts';
+import type { Refusal } from '../../rpc/wire/index.ts';
+import type { Lessor } from '../lease/index.ts';
+import type { Store } from '../mvcc/index.ts';
+import type { HeaderWriter } from './response.ts';
+import { type LongOutcome, ResponseBuilder } from './response-builder.ts';
+import type { Slices } from './slices.ts';
+import type { TxnView } from './txn/choose-path.ts';
 
 /** Memory that the scratch buffer may keep after a large response. */
 const SCRATCH_BYTES_KEPT = 2 * 1024 * 1024;

@@ -5,16 +5,16 @@ import {
   putOp,
   rangeOp,
   StateMachineFixture,
-} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { concatBytes, Prng } from '../../base/stdx/index.js';
+} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { concatBytes, Prng } from '../../base/stdx/index.ts';
 import {
   CompareTarget,
   GuardedPutView,
   LeaseGrantRequest,
   RequestKind,
   TxnRequest,
-} from '../../rpc/wire/index.js';
-import { checkTxn } from './check-request.js';
+} from '../../rpc/wire/index.ts';
+import { checkTxn } from './check-request.ts';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 14);
 const LEASE = 7n;

@@ -3,11 +3,11 @@
  * rest.
  */
 
-import type { ByteWriter } from '../../base/stdx/index.js';
-import { beginLength, endLength, GuardedPutView, type ReplicatedRequestView } from '../../rpc/wire/index.js';
-import type { Store } from '../mvcc/index.js';
-import type { LeaseTable } from './apply-kv.js';
-import { type HeaderWriter, writeInnerHeader } from './response.js';
+import type { ByteWriter } from '../../base/stdx/index.ts';
+import { beginLength, endLength, GuardedPutView, type ReplicatedRequestView } from '../../rpc/wire/index.ts';
+import type { Store } from '../mvcc/index.ts';
+import type { LeaseTable } from './apply-kv.ts';
+import { type HeaderWriter, writeInnerHeader } from './response.ts';
 
 /** True if the compare holds now. */
 export function holdsGuard(store: Store, view: GuardedPutView): boolean {

@@ -3,9 +3,9 @@
  * closes the store's write transaction and writes the header.
  */
 
-import { assert, ByteWriter, PieceWriter } from '../../base/stdx/index.js';
-import type { RangeRequest } from '../../rpc/wire/index.js';
-import { Reason, type Refusal } from '../../rpc/wire/index.js';
+import { assert, ByteWriter, PieceWriter } from '../../base/stdx/index.ts';
+import type { RangeRequest } from '../../rpc/wire/index.ts';
+import { Reason, type Refusal } from '../../rpc/wire/index.ts';
 import {
   type KeyValueCursor,
   RangePage,
@@ -13,10 +13,10 @@ import {
   type SortOrder,
   type SortTarget,
   type Store,
-} from '../mvcc/index.js';
-import { sortTargetOf } from './check-request.js';
-import type { ResponseBuilder } from './response-builder.js';
-import type { Slices } from './slices.js';
+} from '../mvcc/index.ts';
+import { sortTargetOf } from './check-request.ts';
+import type { ResponseBuilder } from './response-builder.ts';
+import type { Slices } from './slices.ts';
 
 /** A put, given as offsets into buffers that are not retained. */
 export interface PutFields {

@@ -6,7 +6,7 @@ import {
   removeOp,
   StateMachineFixture,
   TERM,
-} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
+} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
 import {
   compareBytes,
   decodeLatin1,
@@ -14,7 +14,7 @@ import {
   equalBytes,
   joinPieces,
   Prng,
-} from '../../base/stdx/index.js';
+} from '../../base/stdx/index.ts';
 import {
   encodeLeaseKeys,
   LeaseCheckpoint,
@@ -27,8 +27,8 @@ import {
   LeaseTimeToLiveResponse,
   type MessageType,
   RequestKind,
-} from '../../rpc/wire/index.js';
-import { keysOfLease, listLeaseKeys } from './apply-lease.js';
+} from '../../rpc/wire/index.ts';
+import { keysOfLease, listLeaseKeys } from './apply-lease.ts';
 
 class LeaseFixture extends StateMachineFixture {
   #apply<T>(kind: RequestKind, body: Uint8Array, type: MessageType<T>): T | string {

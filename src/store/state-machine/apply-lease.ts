@@ -11,7 +11,7 @@ import {
   mergeSorted,
   type Piece,
   PieceWriter,
-} from '../../base/stdx/index.js';
+} from '../../base/stdx/index.ts';
 import {
   LEASE_KEY_FIELD,
   type LeaseExpiry,
@@ -20,11 +20,11 @@ import {
   type LeaseTimes,
   Reason,
   type Refusal,
-} from '../../rpc/wire/index.js';
-import type { Lease, Lessor } from '../lease/index.js';
-import type { BackendReader, BackendTransaction, Store } from '../mvcc/index.js';
-import type { ApplyContext } from './apply-context.js';
-import type { Slices } from './slices.js';
+} from '../../rpc/wire/index.ts';
+import type { Lease, Lessor } from '../lease/index.ts';
+import type { BackendReader, BackendTransaction, Store } from '../mvcc/index.ts';
+import type { ApplyContext } from './apply-context.ts';
+import type { Slices } from './slices.ts';
 
 /** The keys listed between two yields to the event loop. They take about half a millisecond. */
 const KEYS_LISTED_AT_ONCE = 4096;

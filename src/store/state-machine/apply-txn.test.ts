@@ -13,8 +13,8 @@ import {
   shown,
   TERM,
   txnOp,
-} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { ByteWriter } from '../../base/stdx/index.js';
+} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { ByteWriter } from '../../base/stdx/index.ts';
 import {
   ClusterVersion,
   Compare,
@@ -25,12 +25,12 @@ import {
   type ResponseOp,
   TxnRequest,
   TxnResponse,
-} from '../../rpc/wire/index.js';
-import { Reason } from '../../rpc/wire/refusal.js';
-import { MemoryBackend } from '../storage/index.js';
-import { isReadOnlyTxn, isSerializableTxn } from './apply-txn.js';
-import { ResponseBuilder } from './response-builder.js';
-import { atOnce } from './slices.js';
+} from '../../rpc/wire/index.ts';
+import { Reason } from '../../rpc/wire/refusal.ts';
+import { MemoryBackend } from '../storage/index.ts';
+import { isReadOnlyTxn, isSerializableTxn } from './apply-txn.ts';
+import { ResponseBuilder } from './response-builder.ts';
+import { atOnce } from './slices.ts';
 
 const { EQUAL, GREATER, LESS, NOT_EQUAL } = CompareResult;
 const { VERSION, CREATE, MOD, VALUE, LEASE } = CompareTarget;

@@ -12,17 +12,17 @@
  * 3. `txn/sliced.ts` handles all others, and pauses between slices and for the disk.
  */
 
-import { assert, type ByteWriter } from '../../base/stdx/index.js';
-import { Reason, type Refusal, type TxnRequest } from '../../rpc/wire/index.js';
-import type { ApplyContext } from './apply-context.js';
-import type { LeaseTable } from './apply-kv.js';
-import { loadOperands } from './needed-values.js';
-import type { ResponseBuilder } from './response-builder.js';
-import type { Slices } from './slices.js';
-import { checkRanges, checkTxnPath } from './txn/check-path.js';
-import { chooseCachedPath, chooseTxnPath, type TxnView } from './txn/choose-path.js';
-import { changeByPlainPath, executePlainPath } from './txn/single-key.js';
-import { changeByTxnPath, executeTxnPath } from './txn/sliced.js';
+import { assert, type ByteWriter } from '../../base/stdx/index.ts';
+import { Reason, type Refusal, type TxnRequest } from '../../rpc/wire/index.ts';
+import type { ApplyContext } from './apply-context.ts';
+import type { LeaseTable } from './apply-kv.ts';
+import { loadOperands } from './needed-values.ts';
+import type { ResponseBuilder } from './response-builder.ts';
+import type { Slices } from './slices.ts';
+import { checkRanges, checkTxnPath } from './txn/check-path.ts';
+import { chooseCachedPath, chooseTxnPath, type TxnView } from './txn/choose-path.ts';
+import { changeByPlainPath, executePlainPath } from './txn/single-key.ts';
+import { changeByTxnPath, executeTxnPath } from './txn/sliced.ts';
 
 /** With `outlives`, the keys are changed even if an outermost range fails. The caller then gets a timeout. */
 export function applyTxn(

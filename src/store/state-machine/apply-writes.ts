@@ -1,11 +1,11 @@
 /** Applies stand-alone puts, deletions and compactions, and writes their responses to `out` if a caller waits. */
 
-import type { ByteWriter, Loading } from '../../base/stdx/index.js';
-import { DeleteRangeRequestView, PutRequestView, Reason, type Refusal } from '../../rpc/wire/index.js';
-import type { ApplyContext } from './apply-context.js';
-import { checkPutNow, executeDeleteRange, executePut, type KeyInterval, type PutFields } from './apply-kv.js';
-import { loadKey } from './needed-values.js';
-import { type Slices, untilLoaded } from './slices.js';
+import type { ByteWriter, Loading } from '../../base/stdx/index.ts';
+import { DeleteRangeRequestView, PutRequestView, Reason, type Refusal } from '../../rpc/wire/index.ts';
+import type { ApplyContext } from './apply-context.ts';
+import { checkPutNow, executeDeleteRange, executePut, type KeyInterval, type PutFields } from './apply-kv.ts';
+import { loadKey } from './needed-values.ts';
+import { type Slices, untilLoaded } from './slices.ts';
 
 export class KeyWrites {
   readonly #context: ApplyContext;

@@ -1,7 +1,7 @@
 /** Maps the auth store's errors to API errors. */
 
-import { Reason, type Refusal } from '../../rpc/wire/index.js';
-import type { AuthRefusal } from '../auth/index.js';
+import { Reason, type Refusal } from '../../rpc/wire/index.ts';
+import type { AuthRefusal } from '../auth/index.ts';
 
 const AUTH_REASONS: Record<AuthRefusal, Refusal> = {
   'root-user-missing': Reason.ROOT_USER_MISSING,

@@ -2,9 +2,9 @@
  * etcd looks a range's permission up in an interval tree. If the range ends before its key, the search skips the subtree below
  * any grant that lies between the two. The verdict then depends on the shape of the tree, so members could differ.
  */
-import { compareBytes, Status, spanOfRange } from '../../base/stdx/index.js';
-import type { Refusal, TxnRequest } from '../../rpc/wire/index.js';
-import type { AuthStore } from '../auth/index.js';
+import { compareBytes, Status, spanOfRange } from '../../base/stdx/index.ts';
+import type { Refusal, TxnRequest } from '../../rpc/wire/index.ts';
+import type { AuthStore } from '../auth/index.ts';
 
 export const BACKWARD_RANGE: Refusal = {
   code: Status.INVALID_ARGUMENT,

@@ -9,10 +9,10 @@ import {
   remove,
   removeOp,
   txnOp,
-} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { type RequestOp, RequestOp as RequestOpType, TxnRequest } from '../../rpc/wire/index.js';
-import { Reason } from '../../rpc/wire/refusal.js';
-import { checkDeleteRange, checkPut, checkRange, checkTxn } from './check-request.js';
+} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { type RequestOp, RequestOp as RequestOpType, TxnRequest } from '../../rpc/wire/index.ts';
+import { Reason } from '../../rpc/wire/refusal.ts';
+import { checkDeleteRange, checkPut, checkRange, checkTxn } from './check-request.ts';
 
 const check = (fields: Partial<TxnRequest>, opsMax = 128): string =>
   checkTxn(TxnRequest.create(fields), opsMax)?.message ?? 'ok';

@@ -3,7 +3,7 @@
  * authentication and replication.
  */
 
-import { compareBytes, decodeLatin1 } from '../../base/stdx/index.js';
+import { compareBytes, decodeLatin1 } from '../../base/stdx/index.ts';
 import type {
   Compare,
   DeleteRangeRequest,
@@ -11,8 +11,8 @@ import type {
   RangeRequest,
   RequestOp,
   TxnRequest,
-} from '../../rpc/wire/index.js';
-import { Reason, type Refusal, SortTarget } from '../../rpc/wire/index.js';
+} from '../../rpc/wire/index.ts';
+import { Reason, type Refusal, SortTarget } from '../../rpc/wire/index.ts';
 
 const SORT_ORDER_LAST = 2;
 const SORT_TARGET_LAST = 4;

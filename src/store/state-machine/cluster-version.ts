@@ -1,7 +1,7 @@
 /** The cluster version under etcd's protocol, which is replicated through the log. */
 
-import { decodeUtf8, encodeUtf8 } from '../../base/stdx/index.js';
-import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
+import { decodeUtf8, encodeUtf8 } from '../../base/stdx/index.ts';
+import type { BackendReader, BackendTransaction } from '../mvcc/index.ts';
 
 const KEY = encodeUtf8('cluster_version');
 const VERSION = /^3\.(\d+)\.\d+$/;

@@ -7,8 +7,8 @@ import {
   remove,
   StateMachineFixture,
   txnOp,
-} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
+} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
 import {
   AlarmAction,
   AlarmRequest,
@@ -19,8 +19,8 @@ import {
   RequestKind,
   type RequestOp,
   TxnRequest,
-} from '../../rpc/wire/index.js';
-import { contestedProposal } from './contested-requests.js';
+} from '../../rpc/wire/index.ts';
+import { contestedProposal } from './contested-requests.ts';
 
 const PEER = 5n;
 const LEASE = 7n;

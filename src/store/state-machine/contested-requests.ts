@@ -4,7 +4,7 @@
  * they acknowledged must not be missing here.
  */
 
-import { encodeLossless } from '../../base/stdx/index.js';
+import { encodeLossless } from '../../base/stdx/index.ts';
 import {
   decodeTxnRequest,
   encodeReplicatedRequest,
@@ -12,18 +12,18 @@ import {
   type Refusal,
   ReplicatedRequestView,
   RequestKind,
-} from '../../rpc/wire/index.js';
-import type { AuthStore, Credentials } from '../auth/index.js';
-import type { Quirk } from '../membership/index.js';
-import type { Alarms } from './alarms.js';
-import { isAuthKind } from './apply-auth.js';
-import { authReason } from './auth-reason.js';
-import { BACKWARD_RANGE, hasDoubtfulRange } from './backward-ranges.js';
-import type { AgreedVersion } from './cluster-version.js';
-import { credentialsOf, EntryPermissions } from './entry-permissions.js';
-import type { EtcdPeers } from './etcd-peers.js';
-import type { LogProtocol } from './log-protocol.js';
-import type { Permissions } from './permissions.js';
+} from '../../rpc/wire/index.ts';
+import type { AuthStore, Credentials } from '../auth/index.ts';
+import type { Quirk } from '../membership/index.ts';
+import type { Alarms } from './alarms.ts';
+import { isAuthKind } from './apply-auth.ts';
+import { authReason } from './auth-reason.ts';
+import { BACKWARD_RANGE, hasDoubtfulRange } from './backward-ranges.ts';
+import type { AgreedVersion } from './cluster-version.ts';
+import { credentialsOf, EntryPermissions } from './entry-permissions.ts';
+import type { EtcdPeers } from './etcd-peers.ts';
+import type { LogProtocol } from './log-protocol.ts';
+import type { Permissions } from './permissions.ts';
 
 interface Judges {
   readonly alarms: Alarms;

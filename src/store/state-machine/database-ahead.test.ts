@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EMPTY_CONF_STATE } from '../../raft/index.js';
-import { Cluster } from '../membership/index.js';
-import { isNeededByRaft } from './database-ahead.js';
+import { EMPTY_CONF_STATE } from '../../raft/index.ts';
+import { Cluster } from '../membership/index.ts';
+import { isNeededByRaft } from './database-ahead.ts';
 
 test('Raft receives a removal that the member list shows, and not one that was rejected', () => {
   const list = new Cluster();

@@ -3,8 +3,8 @@
  * contains entries after the message's index. Raft still delivers those entries, and the state machine must not apply them twice.
  */
 
-import type { ConfChangeStep, ConfState } from '../../raft/index.js';
-import type { Cluster } from '../membership/index.js';
+import type { ConfChangeStep, ConfState } from '../../raft/index.ts';
+import type { Cluster } from '../membership/index.ts';
 
 export interface DatabaseAhead {
   /** The last entry that the database contains. */

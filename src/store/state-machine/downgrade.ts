@@ -3,9 +3,9 @@
  * here, because Quoin's storage format does not depend on the API version.
  */
 
-import { encodeUtf8 } from '../../base/stdx/index.js';
-import { DowngradeTarget } from '../../rpc/wire/index.js';
-import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
+import { encodeUtf8 } from '../../base/stdx/index.ts';
+import { DowngradeTarget } from '../../rpc/wire/index.ts';
+import type { BackendReader, BackendTransaction } from '../mvcc/index.ts';
 
 const DOWNGRADE_KEY = encodeUtf8('downgrade');
 const NONE: DowngradeTarget = { enabled: false, version: '' };

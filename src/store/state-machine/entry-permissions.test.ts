@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { StateMachineFixture } from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { EMPTY_BYTES, encodeUtf8 } from '../../base/stdx/index.js';
-import { EntryKind } from '../../raft/index.js';
+import { StateMachineFixture } from '../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { EMPTY_BYTES, encodeUtf8 } from '../../base/stdx/index.ts';
+import { EntryKind } from '../../raft/index.ts';
 import {
   encodeReplicatedRequest,
   LeaseGrantRequest,
@@ -12,7 +12,7 @@ import {
   type Refusal,
   ReplicatedRequestView,
   RequestKind,
-} from '../../rpc/wire/index.js';
+} from '../../rpc/wire/index.ts';
 
 const WITH_KEY = 1n;
 const WITHOUT_KEYS = 2n;

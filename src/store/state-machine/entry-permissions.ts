@@ -3,7 +3,7 @@
  * was proposed, in which case its credentials have an old revision (etcd's authApplierV3).
  */
 
-import { compareSlices, copyOf, EMPTY_BYTES } from '../../base/stdx/index.js';
+import { compareSlices, copyOf, EMPTY_BYTES } from '../../base/stdx/index.ts';
 import {
   DeleteRangeRequestView,
   decodeTxnRequest,
@@ -11,9 +11,9 @@ import {
   PutRequestView,
   type ReplicatedRequestView,
   RequestKind,
-} from '../../rpc/wire/index.js';
-import type { AuthRefusal, Credentials } from '../auth/index.js';
-import type { Permissions } from './permissions.js';
+} from '../../rpc/wire/index.ts';
+import type { AuthRefusal, Credentials } from '../auth/index.ts';
+import type { Permissions } from './permissions.ts';
 
 export class EntryPermissions {
   readonly #permissions: Permissions;

@@ -4,9 +4,9 @@
  * replays entries before any peer has connected.
  */
 
-import { decodeUtf8, encodeUtf8 } from '../../base/stdx/index.js';
-import { type Cluster, hasQuirk, type Quirk, UNKNOWN_RELEASE } from '../membership/index.js';
-import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
+import { decodeUtf8, encodeUtf8 } from '../../base/stdx/index.ts';
+import { type Cluster, hasQuirk, type Quirk, UNKNOWN_RELEASE } from '../membership/index.ts';
+import type { BackendReader, BackendTransaction } from '../mvcc/index.ts';
 
 export const ETCD_PEERS_KEY = encodeUtf8('etcd_peers');
 

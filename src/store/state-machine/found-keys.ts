@@ -3,9 +3,9 @@
  * its lease, which leaves no other trace. The knowledge is local, and covers only the entries that this process has applied.
  */
 
-import { type Compare, CompareResult, CompareTarget, type TxnRequest } from '../../rpc/wire/index.js';
-import type { Lease, Lessor } from '../lease/index.js';
-import type { Store } from '../mvcc/index.js';
+import { type Compare, CompareResult, CompareTarget, type TxnRequest } from '../../rpc/wire/index.ts';
+import type { Lease, Lessor } from '../lease/index.ts';
+import type { Store } from '../mvcc/index.ts';
 
 const expectsNoKey = ({ result, target, createRevision, modRevision, version }: Compare): boolean =>
   result !== CompareResult.LESS && target <= CompareTarget.MOD && !createRevision && !modRevision && !version;

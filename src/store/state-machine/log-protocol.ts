@@ -3,8 +3,8 @@
  * and all later entries use etcd's format. Every member therefore switches at the same index.
  */
 
-import { ByteReader, ByteWriter, encodeUtf8 } from '../../base/stdx/index.js';
-import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
+import { ByteReader, ByteWriter, encodeUtf8 } from '../../base/stdx/index.ts';
+import type { BackendReader, BackendTransaction } from '../mvcc/index.ts';
 
 const KEY = encodeUtf8('protocol_changed_at');
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeUtf8 } from '../../base/stdx/index.js';
-import { AuthStore } from '../auth/index.js';
-import { MemoryBackend } from '../storage/index.js';
-import { PersistedAuth } from './persisted-auth.js';
+import { encodeUtf8 } from '../../base/stdx/index.ts';
+import { AuthStore } from '../auth/index.ts';
+import { MemoryBackend } from '../storage/index.ts';
+import { PersistedAuth } from './persisted-auth.ts';
 
 /** Restores the auth store as a restart would. */
 function restored(backend: MemoryBackend): AuthStore {

@@ -2,7 +2,7 @@
  * etcd accepts user and role names that are too long for a backend key. The records of all such users are stored in one
  * value of the `auth` table, and those of all such roles in another.
  */
-import { ByteReader, ByteWriter, encodeLossless, MalformedError } from '../../base/stdx/index.js';
+import { ByteReader, ByteWriter, encodeLossless, MalformedError } from '../../base/stdx/index.ts';
 
 /** The longest name that gets its own key. LMDB keys may have 1,978 bytes. */
 export const KEY_NAME_BYTES_MAX = 1900;

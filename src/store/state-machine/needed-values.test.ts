@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ColdStore, keyOf, valueFor } from '../../../tests/support/fixtures/mvcc/cold-store.js';
+import { ColdStore, keyOf, valueFor } from '../../../tests/support/fixtures/mvcc/cold-store.ts';
 import {
   compare,
   put,
@@ -9,8 +9,8 @@ import {
   remove,
   removeOp,
   txnOp,
-} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { ByteWriter, joinPieces } from '../../base/stdx/index.js';
+} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { ByteWriter, joinPieces } from '../../base/stdx/index.ts';
 import {
   CompareResult,
   CompareTarget,
@@ -20,7 +20,7 @@ import {
   ReplicatedRequestView,
   RequestKind,
   TxnRequest,
-} from '../../rpc/wire/index.js';
+} from '../../rpc/wire/index.ts';
 
 type Request = readonly [RequestKind, Uint8Array];
 

@@ -2,9 +2,9 @@
  * Starts to load the stored values that operations on single keys will read. A change cannot be interrupted halfway, so it begins
  * only when they are cached. Intervals load their records as they go.
  */
-import type { Loading } from '../../base/stdx/index.js';
-import { type Compare, CompareTarget, type RequestOp } from '../../rpc/wire/index.js';
-import { Loads, type Store } from '../mvcc/index.js';
+import type { Loading } from '../../base/stdx/index.ts';
+import { type Compare, CompareTarget, type RequestOp } from '../../rpc/wire/index.ts';
+import { Loads, type Store } from '../mvcc/index.ts';
 
 export function loadKey(
   store: Store,

@@ -1,7 +1,7 @@
 /** Compares permission decisions, and what the inspection service shows a user, with naive models: `npm run test:long -- fuzz:permissions --seed N --count N`. */
 import { parseArgs } from 'node:util';
-import { compareInspection } from '../../../tests/support/fixtures/api/inspection-model.js';
-import { comparePermissions } from '../../../tests/support/fixtures/state-machine/permissions-model.js';
+import { compareInspection } from '../../../tests/support/fixtures/api/inspection-model.ts';
+import { comparePermissions } from '../../../tests/support/fixtures/state-machine/permissions-model.ts';
 
 const { values } = parseArgs({
   options: { seed: { type: 'string', default: '1' }, count: { type: 'string', default: '1000000' } },

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { comparePermissions } from '../../../tests/support/fixtures/state-machine/permissions-model.js';
-import { EMPTY_BYTES, encodeUtf8 } from '../../base/stdx/index.js';
-import { Compare, PutRequest, RangeRequest, RequestOp, TxnRequest } from '../../rpc/wire/index.js';
-import { AuthStore } from '../auth/index.js';
-import { Permissions } from './permissions.js';
+import { comparePermissions } from '../../../tests/support/fixtures/state-machine/permissions-model.ts';
+import { EMPTY_BYTES, encodeUtf8 } from '../../base/stdx/index.ts';
+import { Compare, PutRequest, RangeRequest, RequestOp, TxnRequest } from '../../rpc/wire/index.ts';
+import { AuthStore } from '../auth/index.ts';
+import { Permissions } from './permissions.ts';
 
 const bytes = encodeUtf8;
 

@@ -5,15 +5,15 @@
  * The rules are etcd's, with its 2026 advisories applied (nested transactions, `prev_kv`, leases, open watches).
  */
 
-import { EMPTY_BYTES } from '../../base/stdx/index.js';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
 import type {
   DeleteRangeRequest,
   PutRequest,
   RangeRequest,
   RequestOp,
   TxnRequest,
-} from '../../rpc/wire/index.js';
-import type { AuthRefusal, AuthStore, Credentials } from '../auth/index.js';
+} from '../../rpc/wire/index.ts';
+import type { AuthRefusal, AuthStore, Credentials } from '../auth/index.ts';
 
 /** Finds the keys of a lease; undefined if there is no such lease. */
 export interface LeaseKeys {

@@ -10,12 +10,12 @@ import {
   EMPTY_BYTES,
   encodeLossless,
   equalBytes,
-} from '../../base/stdx/index.js';
-import { PermissionType, Role as WireRole, User as WireUser } from '../../rpc/wire/index.js';
-import type { Access, AuthStore, Permission, Role, User } from '../auth/index.js';
-import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
-import { accessOf } from './apply-auth.js';
-import { isLongName, LONG_ROLES_KEY, LONG_USERS_KEY, packRecords, unpackRecords } from './long-names.js';
+} from '../../base/stdx/index.ts';
+import { PermissionType, Role as WireRole, User as WireUser } from '../../rpc/wire/index.ts';
+import type { Access, AuthStore, Permission, Role, User } from '../auth/index.ts';
+import type { BackendReader, BackendTransaction } from '../mvcc/index.ts';
+import { accessOf } from './apply-auth.ts';
+import { isLongName, LONG_ROLES_KEY, LONG_USERS_KEY, packRecords, unpackRecords } from './long-names.ts';
 
 const TABLE = 'auth';
 const SETTING = 0x65;

@@ -5,7 +5,7 @@ import {
   bytes,
   put,
   StateMachineFixture,
-} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
+} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
 import {
   AuthRoleAddRequest,
   AuthRoleDeleteRequest,
@@ -16,7 +16,7 @@ import {
   LeaseRevokeRequest,
   PutRequest,
   RequestKind,
-} from '../../rpc/wire/index.js';
+} from '../../rpc/wire/index.ts';
 
 test('the bytes of the records follow keys, leases, users and roles, and a restart finds the same', async () => {
   const fixture = new StateMachineFixture();

@@ -2,7 +2,7 @@
  * Estimates how many bytes a request adds to the backend. The estimate is etcd's, so the quota is reached after the
  * same number of requests. A request with cost 0 always passes.
  */
-import type { RequestOp, TxnRequest } from '../../rpc/wire/index.js';
+import type { RequestOp, TxnRequest } from '../../rpc/wire/index.ts';
 
 /** An upper bound on what a backend record needs besides its key and value. */
 const PUT_OVERHEAD_BYTES = 256;

@@ -14,8 +14,8 @@ import {
   type PieceFile,
   type PieceWriter,
   varintLength,
-} from '../../base/stdx/index.js';
-import { beginLength, endLength, type Refusal } from '../../rpc/wire/index.js';
+} from '../../base/stdx/index.ts';
+import { beginLength, endLength, type Refusal } from '../../rpc/wire/index.ts';
 
 /** The outcome of an entry that took several slices. */
 export interface LongOutcome {

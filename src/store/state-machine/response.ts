@@ -1,6 +1,6 @@
 /** Response headers. */
-import type { ByteWriter } from '../../base/stdx/index.js';
-import { beginLength, endLength } from '../../rpc/wire/index.js';
+import type { ByteWriter } from '../../base/stdx/index.ts';
+import { beginLength, endLength } from '../../rpc/wire/index.ts';
 
 /** Writes field 1 of a response: the cluster id, member id, revision and term. The implementation knows the ids. */
 export interface HeaderWriter {

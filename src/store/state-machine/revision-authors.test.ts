@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeUtf8 } from '../../base/stdx/index.js';
-import { RevisionAuthors } from './revision-authors.js';
+import { encodeUtf8 } from '../../base/stdx/index.ts';
+import { RevisionAuthors } from './revision-authors.ts';
 
 const by = (name: string) => ({ buf: encodeUtf8(name), usernameStart: 0, usernameEnd: name.length });
 

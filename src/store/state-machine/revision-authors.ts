@@ -2,8 +2,8 @@
  * Remembers which user's request made each recent revision. The table is local and in memory, and is no part of the
  * state. Consecutive revisions of one user share a row, so applying an entry usually costs one comparison of names.
  */
-import { compareSlices, copyOf, decodeLossless, EMPTY_BYTES, partitionPoint } from '../../base/stdx/index.js';
-import type { ReplicatedRequestView } from '../../rpc/wire/index.js';
+import { compareSlices, copyOf, decodeLossless, EMPTY_BYTES, partitionPoint } from '../../base/stdx/index.ts';
+import type { ReplicatedRequestView } from '../../rpc/wire/index.ts';
 
 /** At this many rows the older half is dropped. A row takes 16 bytes, and its name if that is not shared. */
 const ROWS_MAX = 65_536;

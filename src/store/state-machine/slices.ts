@@ -1,5 +1,5 @@
 /** Work on the store that pauses, so that other requests can run or a record can be loaded from the disk. */
-import type { Loading } from '../../base/stdx/index.js';
+import type { Loading } from '../../base/stdx/index.ts';
 
 /**
  * It yields at the end of each slice, or yields the load that it needs. A caller that has waited for the load resumes it with

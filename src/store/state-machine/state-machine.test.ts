@@ -14,9 +14,9 @@ import {
   shown,
   TERM,
   txnOp,
-} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { AssertionError, Prng } from '../../base/stdx/index.js';
-import { EMPTY_CONF_STATE, EntryKind } from '../../raft/index.js';
+} from '../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { AssertionError, Prng } from '../../base/stdx/index.ts';
+import { EMPTY_CONF_STATE, EntryKind } from '../../raft/index.ts';
 import {
   DeleteRangeRequest,
   Member,
@@ -25,8 +25,8 @@ import {
   RequestKind,
   type RequestOp,
   TxnRequest,
-} from '../../rpc/wire/index.js';
-import { Reason } from '../../rpc/wire/refusal.js';
+} from '../../rpc/wire/index.ts';
+import { Reason } from '../../rpc/wire/refusal.ts';
 
 const header = (revision: number) => ({
   clusterId: CLUSTER_ID,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DiskError } from '../../base/platform/index.js';
-import { syncAncestors } from './ancestors.js';
-import { MemoryDisk } from './memory-disk.js';
+import { DiskError } from '../../base/platform/index.ts';
+import { syncAncestors } from './ancestors.ts';
+import { MemoryDisk } from './memory-disk.ts';
 
 test('directories above that cannot be synced are passed over, but a failing disk is not', async () => {
   const syncedWith = async (code: 'ENOTSUP' | 'EROFS' | 'EIO'): Promise<string[]> => {

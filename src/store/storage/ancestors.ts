@@ -1,5 +1,5 @@
-import type { Disk, DiskErrorCode } from '../../base/platform/index.js';
-import { DiskError } from '../../base/platform/index.js';
+import type { Disk, DiskErrorCode } from '../../base/platform/index.ts';
+import { DiskError } from '../../base/platform/index.ts';
 
 const NOT_OURS: readonly DiskErrorCode[] = ['EACCES', 'ENOENT', 'ENOTSUP', 'EROFS'];
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LogSink } from '../../base/platform/index.js';
-import { Prng } from '../../base/stdx/index.js';
-import { DataDirError, openDataDir } from './data-dir.js';
-import { MemoryDisk } from './memory-disk.js';
-import { CRC32C } from './wal/checksum.js';
-import { Wal } from './wal/wal.js';
+import type { LogSink } from '../../base/platform/index.ts';
+import { Prng } from '../../base/stdx/index.ts';
+import { DataDirError, openDataDir } from './data-dir.ts';
+import { MemoryDisk } from './memory-disk.ts';
+import { CRC32C } from './wal/checksum.ts';
+import { Wal } from './wal/wal.ts';
 
 class Lines implements LogSink {
   readonly lines: string[] = [];

@@ -1,8 +1,8 @@
 /** The contract of the disk port; each implementation runs this suite from its own test file. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Disk, DiskError, type DiskErrorCode, type DiskFile } from '../../base/platform/index.js';
-import { Prng } from '../../base/stdx/index.js';
+import { type Disk, DiskError, type DiskErrorCode, type DiskFile } from '../../base/platform/index.ts';
+import { Prng } from '../../base/stdx/index.ts';
 
 export interface DiskUnderTest {
   readonly disk: Disk;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { copyOf, MalformedError, Prng } from '../../base/stdx/index.js';
-import { IndexImageFile } from './index-image-file.js';
-import { MemoryDisk } from './memory-disk.js';
-import { CRC32C } from './wal/checksum.js';
+import { copyOf, MalformedError, Prng } from '../../base/stdx/index.ts';
+import { IndexImageFile } from './index-image-file.ts';
+import { MemoryDisk } from './memory-disk.ts';
+import { CRC32C } from './wal/checksum.ts';
 
 async function fileOn(disk: MemoryDisk): Promise<IndexImageFile> {
   await disk.makeDir('member');

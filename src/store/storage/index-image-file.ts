@@ -5,11 +5,11 @@
  *
  * Each frame has a length and a checksum as little-endian 32-bit numbers, followed by a chunk. The last frame is empty.
  */
-import { type Disk, DiskError, type DiskFile } from '../../base/platform/index.js';
-import { ByteWriter, EMPTY_BYTES, MalformedError, putUint32LE, readUint32LE } from '../../base/stdx/index.js';
-import { publishFile } from './publish.js';
-import type { Checksum } from './wal/checksum.js';
-import { writeAll } from './write-all.js';
+import { type Disk, DiskError, type DiskFile } from '../../base/platform/index.ts';
+import { ByteWriter, EMPTY_BYTES, MalformedError, putUint32LE, readUint32LE } from '../../base/stdx/index.ts';
+import { publishFile } from './publish.ts';
+import type { Checksum } from './wal/checksum.ts';
+import { writeAll } from './write-all.ts';
 
 const HEADER_BYTES = 8;
 /** Each write is synced, because one large sync at the end would delay the log's syncs on the same disk. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { DiskFile } from '../../base/platform/index.js';
-import { DiskError } from '../../base/platform/index.js';
-import { Prng } from '../../base/stdx/index.js';
-import { diskConformance } from './disk.conformance.js';
-import { MemoryDisk } from './memory-disk.js';
+import type { DiskFile } from '../../base/platform/index.ts';
+import { DiskError } from '../../base/platform/index.ts';
+import { Prng } from '../../base/stdx/index.ts';
+import { diskConformance } from './disk.conformance.ts';
+import { MemoryDisk } from './memory-disk.ts';
 
 diskConformance('memory disk', () => {
   const disk = new MemoryDisk();

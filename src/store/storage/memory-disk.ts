@@ -13,11 +13,11 @@ import type {
   DiskFile,
   DiskFileMode,
   DiskOperation,
-} from '../../base/platform/index.js';
-import { DiskError } from '../../base/platform/index.js';
-import type { Prng } from '../../base/stdx/index.js';
-import { assert } from '../../base/stdx/index.js';
-import { Inode } from './memory-inode.js';
+} from '../../base/platform/index.ts';
+import { DiskError } from '../../base/platform/index.ts';
+import type { Prng } from '../../base/stdx/index.ts';
+import { assert } from '../../base/stdx/index.ts';
+import { Inode } from './memory-inode.ts';
 
 /** An error that replaces a disk operation. */
 export interface DiskFault {

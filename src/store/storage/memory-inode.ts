@@ -1,7 +1,7 @@
 /** One file of the memory disk: what programs see, what the medium holds, and the changes between the two. */
-import type { Prng } from '../../base/stdx/index.js';
-import { copyOf } from '../../base/stdx/index.js';
-import { PagedBytes } from './paged-bytes.js';
+import type { Prng } from '../../base/stdx/index.ts';
+import { copyOf } from '../../base/stdx/index.ts';
+import { PagedBytes } from './paged-bytes.ts';
 
 /** The unit that a disk writes atomically. */
 const SECTOR_BYTES = 512;

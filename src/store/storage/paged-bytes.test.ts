@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../base/stdx/index.js';
-import { PagedBytes } from './paged-bytes.js';
+import { Prng } from '../../base/stdx/index.ts';
+import { PagedBytes } from './paged-bytes.ts';
 
 /** The naive twin. */
 class PlainBytes {

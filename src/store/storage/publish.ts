@@ -1,4 +1,4 @@
-import type { Disk, DiskFile } from '../../base/platform/index.js';
+import type { Disk, DiskFile } from '../../base/platform/index.ts';
 
 /**
  * Fills a new file, syncs and closes it, and then durably gives it `name` in its directory `dir`. After a crash that name

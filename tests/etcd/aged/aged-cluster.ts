@@ -1,10 +1,10 @@
 /** The members of one history, what its clients were told, and the steps that were taken. */
 
-import type { Prng } from '../../../src/base/stdx/index.js';
-import type { CallOptions, TestClient } from '../../support/harness/clients/client.js';
-import { eventually, httpGet, type Program } from '../../support/harness/index.js';
-import { AgedMember } from './aged-member.js';
-import type { Release } from './releases.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import type { CallOptions, TestClient } from '../../support/harness/clients/client.ts';
+import { eventually, httpGet, type Program } from '../../support/harness/index.ts';
+import { AgedMember } from './aged-member.ts';
+import type { Release } from './releases.ts';
 
 export type Request<R> = (client: TestClient, options: CallOptions) => Promise<R>;
 

@@ -1,8 +1,8 @@
 /** A member whose program, peer URL and directory layout change over its life. */
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
-import { eventually, freePort, MemberProcess, type Program, removeDir } from '../../support/harness/index.js';
-import { ARRANGEMENTS, type Arrangement, Site } from '../takeover/layouts.js';
-import type { Release } from './releases.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
+import { eventually, freePort, MemberProcess, type Program, removeDir } from '../../support/harness/index.ts';
+import { ARRANGEMENTS, type Arrangement, Site } from '../takeover/layouts.ts';
+import type { Release } from './releases.ts';
 
 const CHANNEL = { 'grpc.max_reconnect_backoff_ms': 100, 'grpc.initial_reconnect_backoff_ms': 20 };
 

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AlarmAction, AlarmType } from '../../../src/rpc/wire/index.js';
-import { removeDir, runCommand, tempDir } from '../../support/harness/index.js';
-import { ARRANGEMENTS } from '../takeover/layouts.js';
-import type { AgedCluster } from './aged-cluster.js';
-import { snapshotOf } from './agreement.js';
-import { changeMembership, remove } from './membership-steps.js';
-import { compact, grantOf, operate } from './operations.js';
-import type { Release } from './releases.js';
+import { AlarmAction, AlarmType } from '../../../src/rpc/wire/index.ts';
+import { removeDir, runCommand, tempDir } from '../../support/harness/index.ts';
+import { ARRANGEMENTS } from '../takeover/layouts.ts';
+import type { AgedCluster } from './aged-cluster.ts';
+import { snapshotOf } from './agreement.ts';
+import { changeMembership, remove } from './membership-steps.ts';
+import { compact, grantOf, operate } from './operations.ts';
+import type { Release } from './releases.ts';
 
 type Step = (cluster: AgedCluster, releases: readonly Release[]) => Promise<void>;
 

@@ -1,10 +1,10 @@
 /** What must hold at every stop of a history. */
 import assert from 'node:assert/strict';
-import { BoltFile, bytesSource } from '../../../src/store/bolt/index.js';
-import { readEtcdDatabase } from '../../../src/store/formats/index.js';
-import { eventually } from '../../support/harness/index.js';
-import type { AgedCluster } from './aged-cluster.js';
-import type { AgedMember } from './aged-member.js';
+import { BoltFile, bytesSource } from '../../../src/store/bolt/index.ts';
+import { readEtcdDatabase } from '../../../src/store/formats/index.ts';
+import { eventually } from '../../support/harness/index.ts';
+import type { AgedCluster } from './aged-cluster.ts';
+import type { AgedMember } from './aged-member.ts';
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 

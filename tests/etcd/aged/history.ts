@@ -1,15 +1,15 @@
 /** One history: etcd ages, Quoin joins or is swapped in, leads and takes requests, and etcd returns. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { REPOSITORY_ROOT, runCommand } from '../../support/harness/index.js';
-import { AgedCluster } from './aged-cluster.js';
-import type { AgedMember } from './aged-member.js';
-import { age, disarm, raiseAlarm } from './aging.js';
-import { checkAgreement } from './agreement.js';
-import { addLearner, changeMembership, promote, remove } from './membership-steps.js';
-import { compact, operate } from './operations.js';
-import type { Release } from './releases.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { REPOSITORY_ROOT, runCommand } from '../../support/harness/index.ts';
+import { AgedCluster } from './aged-cluster.ts';
+import type { AgedMember } from './aged-member.ts';
+import { age, disarm, raiseAlarm } from './aging.ts';
+import { checkAgreement } from './agreement.ts';
+import { addLearner, changeMembership, promote, remove } from './membership-steps.ts';
+import { compact, operate } from './operations.ts';
+import type { Release } from './releases.ts';
 
 export interface Outcome {
   /** `etcd failed`: etcd broke on its own history, before Quoin came. */

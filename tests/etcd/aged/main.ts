@@ -4,8 +4,8 @@
  *   npm run test:long -- aged [--seed N] [--histories 10] [--parallel 3] [--verbose]
  */
 import { parseArgs } from 'node:util';
-import { playHistory } from './history.js';
-import { installedReleases } from './releases.js';
+import { playHistory } from './history.ts';
+import { installedReleases } from './releases.ts';
 
 const { values } = parseArgs({
   options: {

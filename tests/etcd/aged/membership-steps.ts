@@ -1,7 +1,7 @@
 /** Changes of the membership, for members of either program. */
-import { eventually, freePort, type Program } from '../../support/harness/index.js';
-import type { AgedCluster } from './aged-cluster.js';
-import type { AgedMember } from './aged-member.js';
+import { eventually, freePort, type Program } from '../../support/harness/index.ts';
+import type { AgedCluster } from './aged-cluster.ts';
+import type { AgedMember } from './aged-member.ts';
 
 export async function addLearner(cluster: AgedCluster, program: Program): Promise<AgedMember> {
   const member = await cluster.newMember(program);

@@ -1,7 +1,7 @@
 /** Random requests through any voter. Their responses do not matter: all members must apply them alike. */
-import type { Prng } from '../../../src/base/stdx/index.js';
-import type { AgedCluster, Request } from './aged-cluster.js';
-import type { AgedMember } from './aged-member.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import type { AgedCluster, Request } from './aged-cluster.ts';
+import type { AgedMember } from './aged-member.ts';
 
 const LEASES = 4;
 

@@ -1,7 +1,7 @@
 /** The etcd releases that are installed, oldest first. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { findEtcdServers, versionOf } from '../../support/harness/index.js';
+import { findEtcdServers, versionOf } from '../../support/harness/index.ts';
 
 export interface Release {
   readonly version: string;

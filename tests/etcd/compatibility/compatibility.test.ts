@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RPC_METHODS } from '../../../src/rpc/wire/index.js';
-import { withMember } from '../../support/harness/with-member.js';
+import { RPC_METHODS } from '../../../src/rpc/wire/index.ts';
+import { withMember } from '../../support/harness/with-member.ts';
 
 test("a member serves every RPC of etcd's API", () =>
   withMember({}, async ({ raw }) => {

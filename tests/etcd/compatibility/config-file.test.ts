@@ -7,8 +7,8 @@ import { writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { SERVER_FLAGS } from '../../../src/host/config/flags/server-flags.js';
-import { connect } from '../../support/harness/clients/client.js';
+import { SERVER_FLAGS } from '../../../src/host/config/flags/server-flags.ts';
+import { connect } from '../../support/harness/clients/client.ts';
 import {
   eventually,
   findServer,
@@ -18,7 +18,7 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const onlyQuoin = program === 'etcd' ? 'etcd takes less' : false;

@@ -15,8 +15,8 @@ import {
   programUnderTest,
   skipWithoutServer,
   sleep,
-} from '../../support/harness/index.js';
-import { AUTO_TLS } from '../../support/harness/tls.js';
+} from '../../support/harness/index.ts';
+import { AUTO_TLS } from '../../support/harness/tls.ts';
 
 const program = programUnderTest();
 

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { connect } from '../../support/harness/clients/client.js';
+import { connect } from '../../support/harness/clients/client.ts';
 import {
   eventually,
   findEtcdProgram,
@@ -17,8 +17,8 @@ import {
   skipUnless,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
-import { withMember } from '../../support/harness/with-member.js';
+} from '../../support/harness/index.ts';
+import { withMember } from '../../support/harness/with-member.ts';
 
 const program = programUnderTest();
 

@@ -1,10 +1,10 @@
 /** grpc.health.v1.Health as load balancers and Kubernetes probes use it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { Status } from '../../../src/rpc/transport/index.js';
-import { ServingStatus } from '../../../src/rpc/wire/index.js';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
-import { MemberProcess, programUnderTest, skipWithoutServer } from '../../support/harness/index.js';
+import { Status } from '../../../src/rpc/transport/index.ts';
+import { ServingStatus } from '../../../src/rpc/wire/index.ts';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
+import { MemberProcess, programUnderTest, skipWithoutServer } from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const UNIMPLEMENTED = 12;

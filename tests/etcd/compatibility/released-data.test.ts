@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { summarizeAll } from '../../../src/member/backup/index.js';
-import { archiveAt, archived, bytes, clientOf, fails, succeeds } from '../../features/backup/support.js';
+import { summarizeAll } from '../../../src/member/backup/index.ts';
+import { archiveAt, archived, bytes, clientOf, fails, succeeds } from '../../features/backup/support.ts';
 import {
   decode,
   encode,
@@ -14,8 +14,8 @@ import {
   RawClient,
   removeDir,
   tempDir,
-} from '../../support/harness/index.js';
-import { unpackReleased } from './released-data.js';
+} from '../../support/harness/index.ts';
+import { unpackReleased } from './released-data.ts';
 
 const COMPACTED = 300;
 

@@ -1,7 +1,7 @@
 /** The data that releases wrote. testdata/README.md describes it. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { REPOSITORY_ROOT, tempDir } from '../../support/harness/index.js';
+import { REPOSITORY_ROOT, tempDir } from '../../support/harness/index.ts';
 
 /** Returns a new folder with the fixture's files, in which each member's data directory has the member's name. */
 export function unpackReleased(fixture: string): string {

@@ -5,9 +5,9 @@ import { once } from 'node:events';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { skipWithoutNamespaces } from '../../features/e2e/namespaces.js';
-import { eventually, REPOSITORY_ROOT, runCommand, WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
-import { unpackReleased } from './released-data.js';
+import { skipWithoutNamespaces } from '../../features/e2e/namespaces.ts';
+import { eventually, REPOSITORY_ROOT, runCommand, WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
+import { unpackReleased } from './released-data.ts';
 
 /** The members have the default ports, so they get a network of their own. Returns the arguments with which `nsenter` runs a program in it. */
 async function ownNetwork(t: TestContext): Promise<(program: string) => string[]> {

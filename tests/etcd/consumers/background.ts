@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { eventually } from '../../support/harness/index.js';
+import { eventually } from '../../support/harness/index.ts';
 
 export interface BackgroundOptions {
   readonly env?: Readonly<Record<string, string>>;

@@ -6,11 +6,11 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { eventually, freePort, httpGet } from '../../support/harness/index.js';
-import type { Consumer } from './consumer.js';
-import { fromConda, tool } from './install.js';
-import { killAsLeaders } from './leaders.js';
-import type { Stage } from './stage.js';
+import { eventually, freePort, httpGet } from '../../support/harness/index.ts';
+import type { Consumer } from './consumer.ts';
+import { fromConda, tool } from './install.ts';
+import { killAsLeaders } from './leaders.ts';
+import type { Stage } from './stage.ts';
 
 const LEASE_TTL_SECONDS = 600;
 const QUERY_TIMEOUT_MS = 2000;

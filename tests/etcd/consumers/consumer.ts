@@ -1,4 +1,4 @@
-import type { Stage } from './stage.js';
+import type { Stage } from './stage.ts';
 
 /** A program that people run on etcd. */
 export interface Consumer {

@@ -1,10 +1,10 @@
 /** Consumers that are Go libraries: tests of ours import them, and ask the scenario for each fault. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { eventually } from '../../support/harness/index.js';
-import type { Background } from './background.js';
-import { built, tool } from './install.js';
-import type { Stage } from './stage.js';
+import { eventually } from '../../support/harness/index.ts';
+import type { Background } from './background.ts';
+import { built, tool } from './install.ts';
+import type { Stage } from './stage.ts';
 
 /** Ends a test that hangs, and shows its goroutines. */
 const TEST_MINUTES_MAX = 10;

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type CommandOptions, findInPath, REPOSITORY_ROOT, runCommand } from '../../support/harness/index.js';
+import { type CommandOptions, findInPath, REPOSITORY_ROOT, runCommand } from '../../support/harness/index.ts';
 
 const CACHE = join(tmpdir(), 'quoin-consumers');
 const INSTALL_MS_MAX = 30 * 60_000;

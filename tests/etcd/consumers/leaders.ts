@@ -1,7 +1,7 @@
 /** These ask through the scenario's client, because the cluster's own calls are refused once authentication is on. */
 import assert from 'node:assert/strict';
-import { eventually, type MemberProcess } from '../../support/harness/index.js';
-import type { Stage } from './stage.js';
+import { eventually, type MemberProcess } from '../../support/harness/index.ts';
+import type { Stage } from './stage.ts';
 
 /** A request that meets a change of the leader may get no response, and is then repeated. */
 const CALL_TIMEOUT_MS = 5000;

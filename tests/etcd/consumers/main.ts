@@ -1,12 +1,12 @@
 /** Plays scenarios with unmodified programs that people run on etcd. README.md has the options. */
 import { delimiter, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { ClusterProcess, findEtcdServer, findServer, versionOf } from '../../support/harness/index.js';
-import type { Consumer, Scenario } from './consumer.js';
-import { CONSUMERS } from './consumers.js';
-import { fromConda } from './install.js';
-import { hasOwnNetwork, runInOwnNetwork } from './own-network.js';
-import { Stage } from './stage.js';
+import { ClusterProcess, findEtcdServer, findServer, versionOf } from '../../support/harness/index.ts';
+import type { Consumer, Scenario } from './consumer.ts';
+import { CONSUMERS } from './consumers.ts';
+import { fromConda } from './install.ts';
+import { hasOwnNetwork, runInOwnNetwork } from './own-network.ts';
+import { Stage } from './stage.ts';
 
 function exitWith(message: string): never {
   console.error(message);

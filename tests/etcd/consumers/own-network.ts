@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { sleep } from '../../support/harness/index.js';
-import { tool } from './install.js';
+import { sleep } from '../../support/harness/index.ts';
+import { tool } from './install.ts';
 
 const MARK = 'QUOIN_OWN_NETWORK';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { REPOSITORY_ROOT } from '../../support/harness/index.js';
-import { cached, fromConda, tool } from './install.js';
+import { REPOSITORY_ROOT } from '../../support/harness/index.ts';
+import { cached, fromConda, tool } from './install.ts';
 
 /** From conda-forge, because Patroni runs as another user, who may be unable to read the machine's Python. */
 const PYTHON_VERSION = '3.15.1';

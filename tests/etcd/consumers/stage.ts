@@ -1,8 +1,8 @@
 /** What a scenario works with: three members, the faults that every consumer must survive, and the consumer's processes. */
 import assert from 'node:assert/strict';
-import { type Client, connect } from '../../../src/programs/exports/client.js';
-import { type ClusterProcess, eventually, tempDir } from '../../support/harness/index.js';
-import { Background, type BackgroundOptions } from './background.js';
+import { type Client, connect } from '../../../src/programs/exports/client.ts';
+import { type ClusterProcess, eventually, tempDir } from '../../support/harness/index.ts';
+import { Background, type BackgroundOptions } from './background.ts';
 
 export class Stage {
   readonly cluster: ClusterProcess;

@@ -4,10 +4,10 @@
  * The oracle is etcd 3.5.30 (the last line that Debian packages); the reference is etcd 3.7. Where Quoin follows 3.7
  * and not 3.5, a rule here says so. A rule never looks away from more than it names.
  */
-import { decode, type Message, render } from '../../support/harness/index.js';
-import type { ComparableResponse } from './comparable-response.js';
-import { HASH_KV_PATH } from './generate.js';
-import type { UnaryOperation } from './operation.js';
+import { decode, type Message, render } from '../../support/harness/index.ts';
+import type { ComparableResponse } from './comparable-response.ts';
+import { HASH_KV_PATH } from './generate.ts';
+import type { UnaryOperation } from './operation.ts';
 
 export interface AcceptedDifference {
   readonly id: string;

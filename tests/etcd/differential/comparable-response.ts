@@ -6,9 +6,9 @@ import {
   renderBytes,
   type UnaryResponse,
   type Value,
-} from '../../support/harness/index.js';
-import { LEASE_TIME_TO_LIVE } from './generate.js';
-import type { UnaryOperation } from './operation.js';
+} from '../../support/harness/index.ts';
+import { LEASE_TIME_TO_LIVE } from './generate.ts';
+import type { UnaryOperation } from './operation.ts';
 
 export interface ComparableResponse {
   readonly code: number;

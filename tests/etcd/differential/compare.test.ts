@@ -1,16 +1,16 @@
 /** The comparison itself must see differences, and look away only where a rule says so. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { decode, encode, type Message, render, type UnaryResponse } from '../../support/harness/index.js';
-import { ACCEPTED_DIFFERENCES } from './accepted-differences.js';
-import { comparable } from './comparable-response.js';
-import { nextOperation, RANGE, unary } from './generate.js';
-import type { Operation } from './operation.js';
-import { fromJson, toJson } from './recording.js';
-import { describeOperation } from './run.js';
-import { shrink } from './shrink.js';
-import { countExpected, type WatcherModel } from './watch-model.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { decode, encode, type Message, render, type UnaryResponse } from '../../support/harness/index.ts';
+import { ACCEPTED_DIFFERENCES } from './accepted-differences.ts';
+import { comparable } from './comparable-response.ts';
+import { nextOperation, RANGE, unary } from './generate.ts';
+import type { Operation } from './operation.ts';
+import { fromJson, toJson } from './recording.ts';
+import { describeOperation } from './run.ts';
+import { shrink } from './shrink.ts';
+import { countExpected, type WatcherModel } from './watch-model.ts';
 
 const key = (text: string): Buffer => Buffer.from(text);
 const ok = (type: string, message: Message): UnaryResponse => ({

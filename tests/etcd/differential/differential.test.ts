@@ -1,8 +1,8 @@
 /** The differential test as part of continuous integration: real etcd against the program under test, on a fixed seed. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MemberProcess, programUnderTest, skipWithoutServer } from '../../support/harness/index.js';
-import { Run } from './run.js';
+import { MemberProcess, programUnderTest, skipWithoutServer } from '../../support/harness/index.ts';
+import { Run } from './run.ts';
 
 const program = programUnderTest();
 const skip = skipWithoutServer('etcd') || skipWithoutServer(program);
@@ -32,7 +32,7 @@ for (const seed of seeds) {
       const texts = result.differences.map(
         (difference) => `at ${difference.at}: ${difference.text}\n  ${difference.operation}`,
       );
-      const replay = `node dist/tests/etcd/differential/main.js --seed ${seed} --ops ${ops} --b-program ${program}`;
+      const replay = `node tests/etcd/differential/main.ts --seed ${seed} --ops ${ops} --b-program ${program}`;
       assert.deepEqual(texts, [], `${replay}\n${texts.join('\n')}`);
       assert.ok(result.operations >= ops && result.eventsCompared > ops, 'the run compared too little');
     } finally {

@@ -1,5 +1,5 @@
-import type { Prng } from '../../../src/base/stdx/index.js';
-import type { StoreState } from './operation.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import type { StoreState } from './operation.ts';
 
 const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1');
 

@@ -1,9 +1,9 @@
 /** Random Range, Put, DeleteRange and Compact requests: every option, and every way to be refused. */
-import type { Prng } from '../../../src/base/stdx/index.js';
-import type { Message } from '../../support/harness/index.js';
-import { pickKey, pickLimit, pickRangeEnd, pickRevision, pickValue, requestKey } from './generate-fields.js';
-import { pickLease } from './generate-lease.js';
-import type { StoreState } from './operation.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import type { Message } from '../../support/harness/index.ts';
+import { pickKey, pickLimit, pickRangeEnd, pickRevision, pickValue, requestKey } from './generate-fields.ts';
+import { pickLease } from './generate-lease.ts';
+import type { StoreState } from './operation.ts';
 
 export function rangeRequest(prng: Prng, state: StoreState): Message {
   const key = requestKey(prng);

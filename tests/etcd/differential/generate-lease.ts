@@ -2,8 +2,8 @@
  * Leases that live longer than any run: what they hold and what is refused does not hang on time. When leases end is
  * compared elsewhere.
  */
-import type { Prng } from '../../../src/base/stdx/index.js';
-import type { Message } from '../../support/harness/index.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import type { Message } from '../../support/harness/index.ts';
 
 const INT64_MAX = 9223372036854775807n;
 const HOUR_S = 3600;

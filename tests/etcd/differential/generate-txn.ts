@@ -2,11 +2,11 @@
  * Random Txn requests: comparisons of every target over keys and ranges, operations of every kind, nesting, the limits on
  * their number, and the combinations that the duplicate-key rules judge.
  */
-import type { Prng } from '../../../src/base/stdx/index.js';
-import type { Message } from '../../support/harness/index.js';
-import { pickKey, pickRangeEnd, pickRevision, pickValue, requestKey } from './generate-fields.js';
-import { deleteRangeRequest, putRequest, rangeRequest } from './generate-kv.js';
-import type { StoreState } from './operation.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import type { Message } from '../../support/harness/index.ts';
+import { pickKey, pickRangeEnd, pickRevision, pickValue, requestKey } from './generate-fields.ts';
+import { deleteRangeRequest, putRequest, rangeRequest } from './generate-kv.ts';
+import type { StoreState } from './operation.ts';
 
 const DEPTH_MAX = 3;
 const OPS_MAX = 128;

@@ -1,17 +1,17 @@
 /** The sequence of operations of a run: a function of the seed and of the store's revisions as answered so far. */
-import type { Prng } from '../../../src/base/stdx/index.js';
-import { decode, encode, type Message } from '../../support/harness/index.js';
-import { pickKey, pickRangeEnd, pickRevision } from './generate-fields.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import { decode, encode, type Message } from '../../support/harness/index.ts';
+import { pickKey, pickRangeEnd, pickRevision } from './generate-fields.ts';
 import {
   compactionRequest,
   deleteRangeRequest,
   putRequest,
   rangeRequest,
   rangeWithUnknownSort,
-} from './generate-kv.js';
-import { leaseGrantRequest, leaseRequest, leaseTimeToLiveRequest } from './generate-lease.js';
-import { txnRequest } from './generate-txn.js';
-import { type Operation, SHARED_STREAMS, type StoreState, type UnaryOperation } from './operation.js';
+} from './generate-kv.ts';
+import { leaseGrantRequest, leaseRequest, leaseTimeToLiveRequest } from './generate-lease.ts';
+import { txnRequest } from './generate-txn.ts';
+import { type Operation, SHARED_STREAMS, type StoreState, type UnaryOperation } from './operation.ts';
 
 interface Method {
   readonly path: string;

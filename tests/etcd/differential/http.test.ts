@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { after, before, describe, test } from 'node:test';
-import { MemberProcess, programUnderTest, skipWithoutServer } from '../../support/harness/index.js';
+import { MemberProcess, programUnderTest, skipWithoutServer } from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const skip = skipWithoutServer('etcd') || skipWithoutServer(program);

@@ -2,25 +2,25 @@
  * Differential test: the same seeded operations against two etcd-compatible endpoints; complete answers, errors and event
  * streams are compared. Exit code 0: no difference; 1: differences; 2: wrong usage; 3: a program is missing.
  *
- *   node dist/tests/etcd/differential/main.js --seed 7 --ops 2000      real etcd against Quoin, both started here, and killed and
+ *   node tests/etcd/differential/main.ts --seed 7 --ops 2000      real etcd against Quoin, both started here, and killed and
  *                                                                 started again every 700 operations
- *   node dist/tests/etcd/differential/main.js --seed 7 --shrink           makes the shortest failing sequence, kept in a file
- *   node dist/tests/etcd/differential/main.js --replay FILE               does what the file says
- *   node dist/tests/etcd/differential/main.js --a 127.0.0.1:2379 --b 127.0.0.1:3379   against running, EMPTY stores
+ *   node tests/etcd/differential/main.ts --seed 7 --shrink           makes the shortest failing sequence, kept in a file
+ *   node tests/etcd/differential/main.ts --replay FILE               does what the file says
+ *   node tests/etcd/differential/main.ts --a 127.0.0.1:2379 --b 127.0.0.1:3379   against running, EMPTY stores
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findServer, MemberProcess, type Program, versionOf } from '../../support/harness/index.js';
-import { ACCEPTED_DIFFERENCES, SUPERSEDED_AT_COMPACTION } from './accepted-differences.js';
-import type { Operation } from './operation.js';
-import { fromJson, toJson } from './recording.js';
-import { type Difference, describeOperation, Run, type RunOptions, type RunResult } from './run.js';
-import { SCENARIOS } from './scenarios.js';
-import { shrink } from './shrink.js';
+import { findServer, MemberProcess, type Program, versionOf } from '../../support/harness/index.ts';
+import { ACCEPTED_DIFFERENCES, SUPERSEDED_AT_COMPACTION } from './accepted-differences.ts';
+import type { Operation } from './operation.ts';
+import { fromJson, toJson } from './recording.ts';
+import { type Difference, describeOperation, Run, type RunOptions, type RunResult } from './run.ts';
+import { SCENARIOS } from './scenarios.ts';
+import { shrink } from './shrink.ts';
 
-const USAGE = `usage: node dist/tests/etcd/differential/main.js [--seed N] [--ops N] [--a HOST:PORT] [--b HOST:PORT]
+const USAGE = `usage: node tests/etcd/differential/main.ts [--seed N] [--ops N] [--a HOST:PORT] [--b HOST:PORT]
   [--a-program etcd|quoin] [--b-program etcd|quoin] [--scenarios all|none|NAME,NAME] [--runs N] [--restart-every N] [--shrink] [--replay FILE]
   [--verbose] [--coverage]
 scenarios: ${SCENARIOS.map((scenario) => scenario.name).join(', ')}`;
@@ -119,7 +119,7 @@ async function shrinkTo(seed: number, operations: readonly Operation[]): Promise
   console.log(`\n${shortest.length} operations are enough:`);
   for (const operation of shortest) console.log(`  ${describeOperation(operation)}`);
   const programs = `--a-program ${values['a-program']} --b-program ${values['b-program']}`;
-  console.log(`replay: node dist/tests/etcd/differential/main.js --replay ${path} ${programs}`);
+  console.log(`replay: node tests/etcd/differential/main.ts --replay ${path} ${programs}`);
 }
 
 async function endpointOf(
@@ -153,7 +153,7 @@ function printDifference(seed: number, difference: Difference): void {
   const programs = `--a-program ${values['a-program']} --b-program ${values['b-program']}`;
   const restarts = `--restart-every ${values['restart-every']}`;
   console.log(
-    `  replay: node dist/tests/etcd/differential/main.js --seed ${seed} ${part} ${restarts} ${programs}`,
+    `  replay: node tests/etcd/differential/main.ts --seed ${seed} ${part} ${restarts} ${programs}`,
   );
 }
 

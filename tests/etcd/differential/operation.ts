@@ -1,7 +1,7 @@
 /**
  * One step of a differential run: what is done to both endpoints at the same point of the sequence.
  */
-import type { Message } from '../../support/harness/index.js';
+import type { Message } from '../../support/harness/index.ts';
 
 export interface UnaryOperation {
   readonly kind: 'unary';

@@ -1,6 +1,6 @@
 /** A sequence of operations as a file: what a shrunk failure is kept in, and replayed from. */
-import { decode, encode } from '../../support/harness/index.js';
-import type { Operation } from './operation.js';
+import { decode, encode } from '../../support/harness/index.ts';
+import type { Operation } from './operation.ts';
 
 interface Recorded {
   readonly operation: Omit<Operation, 'body' | 'request'>;

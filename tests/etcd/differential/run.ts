@@ -1,6 +1,6 @@
 /** Runs one seeded sequence against two endpoints. */
-import { Prng } from '../../../src/base/stdx/index.js';
-import { Status } from '../../../src/rpc/transport/index.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { Status } from '../../../src/rpc/transport/index.ts';
 import {
   decode,
   eventually,
@@ -9,13 +9,13 @@ import {
   type RawClientOptions,
   render,
   renderBytes,
-} from '../../support/harness/index.js';
-import { ACCEPTED_DIFFERENCES, SUPERSEDED_AT_COMPACTION } from './accepted-differences.js';
-import { type ComparableResponse, comparable, headerRevision } from './comparable-response.js';
-import { COMPACT, DELETE_RANGE, HASH_KV_PATH, nextOperation, PUT, TXN } from './generate.js';
-import type { Operation, StoreState, UnaryOperation } from './operation.js';
-import { SCENARIOS } from './scenarios.js';
-import { WatchFleet } from './watch-fleet.js';
+} from '../../support/harness/index.ts';
+import { ACCEPTED_DIFFERENCES, SUPERSEDED_AT_COMPACTION } from './accepted-differences.ts';
+import { type ComparableResponse, comparable, headerRevision } from './comparable-response.ts';
+import { COMPACT, DELETE_RANGE, HASH_KV_PATH, nextOperation, PUT, TXN } from './generate.ts';
+import type { Operation, StoreState, UnaryOperation } from './operation.ts';
+import { SCENARIOS } from './scenarios.ts';
+import { WatchFleet } from './watch-fleet.ts';
 
 export interface RunOptions {
   readonly seed: number;

@@ -2,9 +2,9 @@
  * Cases that chance would rarely meet: sizes at the limits, large batches, calls with the wrong number of messages. They run
  * after the random part, on whatever the store then holds, with keys of their own.
  */
-import { eventually, type Message } from '../../support/harness/index.js';
-import { COMPACT, DELETE_RANGE, PUT, RANGE, TXN, unary } from './generate.js';
-import type { Run } from './run.js';
+import { eventually, type Message } from '../../support/harness/index.ts';
+import { COMPACT, DELETE_RANGE, PUT, RANGE, TXN, unary } from './generate.ts';
+import type { Run } from './run.ts';
 
 export interface Scenario {
   readonly name: string;

@@ -4,7 +4,7 @@
  *
  * @param fails runs a sequence on fresh stores.
  */
-import type { Operation } from './operation.js';
+import type { Operation } from './operation.ts';
 
 export async function shrink(
   operations: readonly Operation[],

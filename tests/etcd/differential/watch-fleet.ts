@@ -12,17 +12,17 @@ import {
   type Program,
   type RawClient,
   sleep,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 import type {
   StoreState,
   WatchCancelOperation,
   WatchCreateOperation,
   WatchProgressOperation,
   WatchSilentOperation,
-} from './operation.js';
-import { SHARED_STREAMS } from './operation.js';
-import { countExpected, dropSuperseded, type WatcherModel } from './watch-model.js';
-import { type ReceivedEvent, type ReceivedWatcher, WatchSide } from './watch-side.js';
+} from './operation.ts';
+import { SHARED_STREAMS } from './operation.ts';
+import { countExpected, dropSuperseded, type WatcherModel } from './watch-model.ts';
+import { type ReceivedEvent, type ReceivedWatcher, WatchSide } from './watch-side.ts';
 
 interface Pair {
   readonly a: WatchSide;

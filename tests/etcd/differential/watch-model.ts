@@ -2,8 +2,8 @@
  * The events that a watcher must receive, from the log of all events. The log comes from a watcher over everything that
  * lives from revision 1 to the end of the run.
  */
-import type { Message } from '../../support/harness/index.js';
-import type { ReceivedEvent } from './watch-side.js';
+import type { Message } from '../../support/harness/index.ts';
+import type { ReceivedEvent } from './watch-side.ts';
 
 export interface WatcherModel {
   readonly streamIndex: number;

@@ -7,8 +7,8 @@ import {
   type Program,
   type RawClient,
   type RawStream,
-} from '../../support/harness/index.js';
-import { WatchSide } from './watch-side.js';
+} from '../../support/harness/index.ts';
+import { WatchSide } from './watch-side.ts';
 
 const STORE_REVISION = 2000;
 

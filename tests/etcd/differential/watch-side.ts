@@ -6,8 +6,8 @@ import {
   type RawClient,
   type RawStream,
   render,
-} from '../../support/harness/index.js';
-import { withoutIds } from './comparable-response.js';
+} from '../../support/harness/index.ts';
+import { withoutIds } from './comparable-response.ts';
 
 const WATCH_PATH = '/etcdserverpb.Watch/Watch';
 const REVISIONS_PER_RESPONSE_MAX = 1000;

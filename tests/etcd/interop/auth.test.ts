@@ -1,8 +1,8 @@
 /** Real etcd and Quoin go through the same calls; their responses must be equal. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AuthScenario } from '../../features/e2e/auth-scenario.js';
-import { MemberProcess, type Program, skipWithoutServer } from '../../support/harness/index.js';
+import { AuthScenario } from '../../features/e2e/auth-scenario.ts';
+import { MemberProcess, type Program, skipWithoutServer } from '../../support/harness/index.ts';
 
 /** 3.5.30 takes the open end for a single key, and so lets a user watch everything; later versions do not. */
 const LEAK_OF_ETCD = 'u watches from a: OK [true,false,""]';

@@ -9,8 +9,8 @@ import {
   programUnderTest,
   skipUnless,
   skipWithoutServer,
-} from '../../support/harness/index.js';
-import { MembershipScenario } from './membership-scenario.js';
+} from '../../support/harness/index.ts';
+import { MembershipScenario } from './membership-scenario.ts';
 
 const program = programUnderTest();
 const etcdctl = findEtcdProgram('etcdctl');

@@ -10,7 +10,7 @@ import {
   type Program,
   runCommand,
   withBoxTables,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const ENVIRONMENT = { ETCDCTL_API: '3' };
 const UNKNOWN_ID = 'badbadbad';

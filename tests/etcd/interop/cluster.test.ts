@@ -9,8 +9,8 @@ import {
   programUnderTest,
   skipUnless,
   skipWithoutServer,
-} from '../../support/harness/index.js';
-import { ClusterScenario } from './cluster-scenario.js';
+} from '../../support/harness/index.ts';
+import { ClusterScenario } from './cluster-scenario.ts';
 
 const program = programUnderTest();
 const etcdctl = findEtcdProgram('etcdctl');

@@ -15,7 +15,7 @@ import {
   skipUnless,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const curl = findInPath('curl');

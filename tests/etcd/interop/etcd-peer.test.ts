@@ -5,15 +5,15 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { after, test } from 'node:test';
-import { decodeUtf8 } from '../../../src/base/stdx/index.js';
+import { decodeUtf8 } from '../../../src/base/stdx/index.ts';
 import {
   openEtcdPeerNetwork,
   type PeerNetworkParts,
   type ServedPeerNetwork,
-} from '../../../src/host/embed/peer-network.js';
-import type { AppendMessage, Message } from '../../../src/raft/index.js';
-import { computeClusterId, computeMemberId } from '../../../src/store/membership/index.js';
-import { type MemberOptions, peerTls, SocketMember } from '../../support/fixtures/peer/socket-member.js';
+} from '../../../src/host/embed/peer-network.ts';
+import type { AppendMessage, Message } from '../../../src/raft/index.ts';
+import { computeClusterId, computeMemberId } from '../../../src/store/membership/index.ts';
+import { type MemberOptions, peerTls, SocketMember } from '../../support/fixtures/peer/socket-member.ts';
 import {
   freePort,
   get,
@@ -21,7 +21,7 @@ import {
   put,
   RawClient,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const TOKEN = 'etcd-cluster';
 const skip = skipWithoutServer('etcd');

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { useEveryService } from '../../faults/robustness/upgrade-services.js';
+import { useEveryService } from '../../faults/robustness/upgrade-services.ts';
 import {
   ClusterProcess,
   encode,
@@ -19,8 +19,8 @@ import {
   skipWithoutServer,
   sleep,
   versionOf,
-} from '../../support/harness/index.js';
-import { untilEqual } from '../mixed/equality.js';
+} from '../../support/harness/index.ts';
+import { untilEqual } from '../mixed/equality.ts';
 
 const DOWNGRADE_ENABLE = 1;
 

@@ -11,7 +11,7 @@ import {
   type Program,
   runCommand,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 /** A command line, and what is typed into it. */
 type Line = readonly [command: string, input?: string];

@@ -11,7 +11,7 @@ import {
   runCommand,
   skipUnless,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const clients = installedEtcdctls();

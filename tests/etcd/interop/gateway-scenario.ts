@@ -3,8 +3,8 @@
  * compared: status, content type and body as JSON, sorted. What belongs to a member or to a moment is masked.
  */
 import { WebSocket } from 'ws';
-import { LineStream, type PostOptions, post } from '../../support/harness/clients/gateway.js';
-import { WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
+import { LineStream, type PostOptions, post } from '../../support/harness/clients/gateway.ts';
+import { WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
 
 /** Fields that differ between any two members. */
 const MASKED = new Set([

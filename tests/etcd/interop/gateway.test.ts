@@ -1,9 +1,9 @@
 /** Real etcd and Quoin get the same requests on their JSON gateways. Quoin responds as 3.7 does, and adds the error fields of 3.5. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { post } from '../../support/harness/clients/gateway.js';
-import { findEtcdServer, MemberProcess, type Program, skipUnless } from '../../support/harness/index.js';
-import { GatewayScenario } from './gateway-scenario.js';
+import { post } from '../../support/harness/clients/gateway.ts';
+import { findEtcdServer, MemberProcess, type Program, skipUnless } from '../../support/harness/index.ts';
+import { GatewayScenario } from './gateway-scenario.ts';
 
 const skipWithout = (line: string) =>
   skipUnless(findEtcdServer(line) !== undefined, `QUOIN_ETCD names no folder with etcd ${line}`);

@@ -1,12 +1,12 @@
 /** The first start of a member that was added to a running cluster of real etcd: what it finds out there before it begins. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { peerQueries } from '../../../src/host/embed/peer-network.js';
-import { systemClock } from '../../../src/host/node/clock.js';
-import { firstStart } from '../../../src/member/lifecycle/index.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { sha1 } from '../../support/fixtures/server/member-fixture.js';
-import { freePort, MemberProcess, skipWithoutServer } from '../../support/harness/index.js';
+import { peerQueries } from '../../../src/host/embed/peer-network.ts';
+import { systemClock } from '../../../src/host/node/clock.ts';
+import { firstStart } from '../../../src/member/lifecycle/index.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { sha1 } from '../../support/fixtures/server/member-fixture.ts';
+import { freePort, MemberProcess, skipWithoutServer } from '../../support/harness/index.ts';
 
 test('a joiner learns the member list, and that the members run etcd', {
   skip: skipWithoutServer('etcd'),

@@ -13,7 +13,7 @@ import {
   skipUnless,
   skipWithoutServer,
   versionOf,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const paths = [findInPath('etcdctl'), findEtcdProgram('etcdctl')].filter((path) => path !== undefined);

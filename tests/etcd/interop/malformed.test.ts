@@ -5,12 +5,12 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { ServiceError } from '@grpc/grpc-js';
-import { MalformedError, Prng } from '../../../src/base/stdx/index.js';
-import { type RangeRequest, RPC_METHODS, type RpcMethod } from '../../../src/rpc/wire/index.js';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
-import { damage, randomRecord } from '../../support/harness/clients/random-record.js';
-import { MemberProcess, programUnderTest, skipWithoutServer } from '../../support/harness/index.js';
-import { channelCredentials, TRANSPORTS } from '../../support/harness/tls.js';
+import { MalformedError, Prng } from '../../../src/base/stdx/index.ts';
+import { type RangeRequest, RPC_METHODS, type RpcMethod } from '../../../src/rpc/wire/index.ts';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
+import { damage, randomRecord } from '../../support/harness/clients/random-record.ts';
+import { MemberProcess, programUnderTest, skipWithoutServer } from '../../support/harness/index.ts';
+import { channelCredentials, TRANSPORTS } from '../../support/harness/tls.ts';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
 const REQUESTS = Number(process.env['QUOIN_MALFORMED_ROUNDS'] ?? 150);

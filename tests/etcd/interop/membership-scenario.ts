@@ -2,7 +2,7 @@
  * Changes of a cluster's members as an operator makes them, good and bad, with every response written down in a form that
  * is the same for every program: ids, ports and terms are replaced by names.
  */
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   freePort,
@@ -10,7 +10,7 @@ import {
   type Program,
   runCommand,
   sleep,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 /** Time after which etcd counts a connection as one to rely on, and some. */
 const HEALTHY_AFTER_MS = 6000;

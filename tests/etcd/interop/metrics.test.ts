@@ -16,7 +16,7 @@ import {
   RawClient,
   skipUnless,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 /** Metrics of etcd that Quoin does not have. */
 const MISSING: readonly [RegExp, string][] = [

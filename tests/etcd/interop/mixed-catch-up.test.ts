@@ -9,9 +9,9 @@ import {
   parseMetrics,
   sleep,
   versionOf,
-} from '../../support/harness/index.js';
-import { untilEqual } from '../mixed/equality.js';
-import { ELECTION_MS, MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.js';
+} from '../../support/harness/index.ts';
+import { untilEqual } from '../mixed/equality.ts';
+import { ELECTION_MS, MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.ts';
 
 const ROOT = { name: 'root', password: 'secret' };
 const MISSED_PUTS = 120;

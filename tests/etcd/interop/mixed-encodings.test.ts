@@ -1,10 +1,10 @@
 /** Requests that are valid, but worded as no generated client does, asked of Quoin beside a member of etcd's. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteWriter, concatBytes, encodeUtf8 } from '../../../src/base/stdx/index.js';
-import { MESSAGE_DEPTH_MAX } from '../../../src/rpc/wire/index.js';
-import { connect } from '../../support/harness/clients/client.js';
-import { ClusterProcess, RawClient, skipWithoutServer } from '../../support/harness/index.js';
+import { ByteWriter, concatBytes, encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import { MESSAGE_DEPTH_MAX } from '../../../src/rpc/wire/index.ts';
+import { connect } from '../../support/harness/clients/client.ts';
+import { ClusterProcess, RawClient, skipWithoutServer } from '../../support/harness/index.ts';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 

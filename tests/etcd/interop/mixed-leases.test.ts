@@ -4,10 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { TestClient } from '../../support/harness/clients/client.js';
-import { eventually, sleep } from '../../support/harness/index.js';
-import { untilEqual } from '../mixed/equality.js';
-import { MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.js';
+import type { TestClient } from '../../support/harness/clients/client.ts';
+import { eventually, sleep } from '../../support/harness/index.ts';
+import { untilEqual } from '../mixed/equality.ts';
+import { MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.ts';
 
 const TTL_SECONDS = 6;
 const TTL_MS = TTL_SECONDS * 1000;

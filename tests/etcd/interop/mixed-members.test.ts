@@ -1,13 +1,13 @@
 /** A member of etcd's and one of Quoin's in a cluster: what one takes the other takes, and what one refuses the other refuses. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { type Client, connect } from '../../../src/programs/exports/client.js';
+import { type Client, connect } from '../../../src/programs/exports/client.ts';
 import {
   ClusterProcess,
   type MemberProcess,
   RawClient,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 const ROOT = { name: 'root', password: 'secret' };

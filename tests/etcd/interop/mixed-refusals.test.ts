@@ -1,10 +1,10 @@
 /** Requests about which members of etcd's disagree among themselves, and the side that a member of Quoin's takes. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AlarmAction, AlarmType } from '../../../src/rpc/wire/index.js';
-import { eventually, findServer, type MemberProcess, versionOf } from '../../support/harness/index.js';
-import { untilEqual } from '../mixed/equality.js';
-import { MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.js';
+import { AlarmAction, AlarmType } from '../../../src/rpc/wire/index.ts';
+import { eventually, findServer, type MemberProcess, versionOf } from '../../support/harness/index.ts';
+import { untilEqual } from '../mixed/equality.ts';
+import { MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.ts';
 
 type Three = [MemberProcess, MemberProcess, MemberProcess];
 

@@ -1,9 +1,9 @@
 /** Each kind removes the other. All who stay are of one kind, so that the removed member can learn of it from no other. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberProcess } from '../../support/harness/index.js';
-import { untilEqual } from '../mixed/equality.js';
-import { MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.js';
+import type { MemberProcess } from '../../support/harness/index.ts';
+import { untilEqual } from '../mixed/equality.ts';
+import { MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.ts';
 
 const EXIT_MS = 60_000;
 

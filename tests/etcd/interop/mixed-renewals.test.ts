@@ -1,8 +1,8 @@
 /** Leases while the lead goes from a member of etcd's to one of Quoin's, and back. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
-import { ClusterProcess, type MemberProcess, skipWithoutServer, sleep } from '../../support/harness/index.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
+import { ClusterProcess, type MemberProcess, skipWithoutServer, sleep } from '../../support/harness/index.ts';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 const TTL = 12;

@@ -1,11 +1,11 @@
 /** Three members of both kinds: whichever leads, is asked or is stopped, all end up equal and keep what was acknowledged. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AlarmAction, AlarmType } from '../../../src/rpc/wire/index.js';
-import type { TestClient } from '../../support/harness/clients/client.js';
-import { eventually, type MemberProcess } from '../../support/harness/index.js';
-import { untilEqual } from '../mixed/equality.js';
-import { MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.js';
+import { AlarmAction, AlarmType } from '../../../src/rpc/wire/index.ts';
+import type { TestClient } from '../../support/harness/clients/client.ts';
+import { eventually, type MemberProcess } from '../../support/harness/index.ts';
+import { untilEqual } from '../mixed/equality.ts';
+import { MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.ts';
 
 const READ_WRITE = 2;
 const WRITES_PER_PHASE = 20;

@@ -10,7 +10,7 @@ import {
   eventually,
   programUnderTest,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 

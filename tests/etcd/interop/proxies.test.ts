@@ -4,14 +4,14 @@
  * etcd behind the proxies.
  */
 import { after, before, describe, test } from 'node:test';
-import { compare } from '../../features/ctl/compare.js';
-import type { Outcome } from '../../features/ctl/mask.js';
-import { type Run, runnerOf } from '../../features/ctl/runners.js';
-import type { Line } from '../../features/ctl/script.js';
-import { PLAIN_SCRIPTS } from '../../features/ctl/scripts.js';
-import { Session } from '../../features/ctl/session.js';
-import { type ProxyKind, ProxyProcess } from '../../features/proxy/proxy-process.js';
-import { findEtcdProgram, programUnderTest, skipUnless, versionOf } from '../../support/harness/index.js';
+import { compare } from '../../features/ctl/compare.ts';
+import type { Outcome } from '../../features/ctl/mask.ts';
+import { type Run, runnerOf } from '../../features/ctl/runners.ts';
+import type { Line } from '../../features/ctl/script.ts';
+import { PLAIN_SCRIPTS } from '../../features/ctl/scripts.ts';
+import { Session } from '../../features/ctl/session.ts';
+import { type ProxyKind, ProxyProcess } from '../../features/proxy/proxy-process.ts';
+import { findEtcdProgram, programUnderTest, skipUnless, versionOf } from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const etcdctl = findEtcdProgram('etcdctl');

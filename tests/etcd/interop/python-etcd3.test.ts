@@ -14,7 +14,7 @@ import {
   skipWithoutServer,
   TestAuthority,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const python = findPython();

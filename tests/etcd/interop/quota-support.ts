@@ -1,6 +1,6 @@
 /** What the sweeps of the quota share. */
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
-import { httpGet, type MemberProcess, metricSum, parseMetrics } from '../../support/harness/index.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
+import { httpGet, type MemberProcess, metricSum, parseMetrics } from '../../support/harness/index.ts';
 
 /** Small values age worst. A pair of 1,970 bytes takes one page in bbolt and two in lmdb, and a pair of 4,200 three and four. */
 const SHORT = [300, 1970, 4200];

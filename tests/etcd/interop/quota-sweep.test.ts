@@ -4,16 +4,16 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../src/base/stdx/index.js';
-import type { TestClient } from '../../support/harness/clients/client.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import type { TestClient } from '../../support/harness/clients/client.ts';
 import {
   findEtcdServer,
   MemberProcess,
   removeDir,
   skipUnless,
   skipWithoutServer,
-} from '../../support/harness/index.js';
-import { metric, wantedSizes, withClient } from './quota-support.js';
+} from '../../support/harness/index.ts';
+import { metric, wantedSizes, withClient } from './quota-support.ts';
 
 const LIVE_BYTES = 3 * 2 ** 20;
 const KEYS_MIN = 12;

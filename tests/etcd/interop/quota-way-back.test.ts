@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { quotaForEtcd } from '../../../src/admin/doctor/index.js';
-import { Prng } from '../../../src/base/stdx/index.js';
-import type { TestClient } from '../../support/harness/clients/client.js';
+import { quotaForEtcd } from '../../../src/admin/doctor/index.ts';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import type { TestClient } from '../../support/harness/clients/client.ts';
 import {
   findEtcdServers,
   MemberProcess,
@@ -17,8 +17,8 @@ import {
   skipWithoutServer,
   tempDir,
   versionOf,
-} from '../../support/harness/index.js';
-import { metric, wantedSizes, withClient } from './quota-support.js';
+} from '../../support/harness/index.ts';
+import { metric, wantedSizes, withClient } from './quota-support.ts';
 
 /** bbolt fills its pages worst with values of 770 bytes that come one by one, and with those of 2,100 bytes in any case. */
 const LOOSE = [100, 770, 950, 1250, 2100];

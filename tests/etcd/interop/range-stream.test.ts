@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { RangeResponse, SortOrder, SortTarget } from '../../../src/rpc/wire/index.js';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
-import { MemberProcess, skipWithoutServer, sleep } from '../../support/harness/index.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { RangeResponse, SortOrder, SortTarget } from '../../../src/rpc/wire/index.ts';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
+import { MemberProcess, skipWithoutServer, sleep } from '../../support/harness/index.ts';
 
 type Request = Parameters<TestClient['kv']['range']>[0];
 

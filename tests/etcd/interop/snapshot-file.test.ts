@@ -7,8 +7,8 @@ import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, test } from 'node:test';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { BoltFile, bytesSource } from '../../../src/store/bolt/index.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { BoltFile, bytesSource } from '../../../src/store/bolt/index.ts';
 import {
   type CommandResult,
   call,
@@ -27,7 +27,7 @@ import {
   skipWithoutServer,
   tempDir,
   withBoxTables,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const etcdctl = findEtcdProgram('etcdctl') ?? '';
 const etcdutl = findEtcdProgram('etcdutl') ?? '';

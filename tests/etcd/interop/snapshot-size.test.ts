@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { ALL_KEYS, bytes, clientOf, restoreFlagsOf, succeeds } from '../../features/backup/support.js';
-import { MemberProcess, runCommand, tempDir } from '../../support/harness/index.js';
-import { installedReleases } from '../aged/releases.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { ALL_KEYS, bytes, clientOf, restoreFlagsOf, succeeds } from '../../features/backup/support.ts';
+import { MemberProcess, runCommand, tempDir } from '../../support/harness/index.ts';
+import { installedReleases } from '../aged/releases.ts';
 
 const DATA_BYTES = 3_000_000;
 /** The releases take turns. A leaf for each record would waste a quarter or more with these. */

@@ -4,10 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
-import { loadMethods } from '../../support/harness/clients/methods.js';
-import { findEtcdServers, MemberProcess, skipUnless, versionOf } from '../../support/harness/index.js';
-import { channelCredentials, TRANSPORTS } from '../../support/harness/tls.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
+import { loadMethods } from '../../support/harness/clients/methods.ts';
+import { findEtcdServers, MemberProcess, skipUnless, versionOf } from '../../support/harness/index.ts';
+import { channelCredentials, TRANSPORTS } from '../../support/harness/tls.ts';
 
 const reference = findEtcdServers().find((path) => /\b3\.7\./.test(versionOf(path, ['--version'])));
 const KEYS = 200;

@@ -19,7 +19,7 @@ import {
   TestAuthority,
   type TlsAccess,
   versionOf,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const paths = [findInPath('etcdctl'), findEtcdProgram('etcdctl')].filter((path) => path !== undefined);
 const etcdctls = [...new Set(paths.map((path) => realpathSync(path)))];

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { type EchoServer, startEchoServer } from '../../features/transport/echo-server.js';
+import { type EchoServer, startEchoServer } from '../../features/transport/echo-server.ts';
 import {
   findInPath,
   freePort,
@@ -11,7 +11,7 @@ import {
   runCommand,
   skipUnless,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const PYTHON = '/usr/bin/python3';
 

@@ -3,9 +3,9 @@
  * file that each member gives.
  */
 import assert from 'node:assert/strict';
-import { BoltFile, bytesSource } from '../../../src/store/bolt/index.js';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
-import { eventually, type MemberProcess } from '../../support/harness/index.js';
+import { BoltFile, bytesSource } from '../../../src/store/bolt/index.ts';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
+import { eventually, type MemberProcess } from '../../support/harness/index.ts';
 
 const BUCKETS = ['lease', 'alarm', 'auth', 'authUsers', 'authRoles'];
 

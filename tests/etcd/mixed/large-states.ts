@@ -8,7 +8,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
-import { shortLog } from '../../faults/runner/cluster.js';
+import { shortLog } from '../../faults/runner/cluster.ts';
 import {
   ClusterProcess,
   freePort,
@@ -19,8 +19,8 @@ import {
   removeDir,
   sleep,
   TcpRelay,
-} from '../../support/harness/index.js';
-import { Throttle, type ThrottleOptions } from './throttle.js';
+} from '../../support/harness/index.ts';
+import { Throttle, type ThrottleOptions } from './throttle.ts';
 
 const MEBIBYTE = 2 ** 20;
 const CLIENTS = 32;

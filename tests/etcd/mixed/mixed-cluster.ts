@@ -1,6 +1,6 @@
 /** A cluster for one test: etcd founds it, and the others join as learners and are promoted. */
 import type { TestContext } from 'node:test';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   eventually,
@@ -8,7 +8,7 @@ import {
   type MemberProcess,
   type Program,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 export const skipWithoutBoth = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 

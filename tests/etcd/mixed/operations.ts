@@ -8,12 +8,12 @@
  * out: such transactions are asked of members of Quoin's, which look before they propose.
  */
 import { parseArgs } from 'node:util';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { FaultCluster } from '../../faults/runner/cluster.js';
-import { decode, type MemberProcess, type Message, RawClient } from '../../support/harness/index.js';
-import { nextOperation, TXN } from '../differential/generate.js';
-import type { StoreState, UnaryOperation } from '../differential/operation.js';
-import { untilEqual } from './equality.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { FaultCluster } from '../../faults/runner/cluster.ts';
+import { decode, type MemberProcess, type Message, RawClient } from '../../support/harness/index.ts';
+import { nextOperation, TXN } from '../differential/generate.ts';
+import type { StoreState, UnaryOperation } from '../differential/operation.ts';
+import { untilEqual } from './equality.ts';
 
 const CLIENTS = 8;
 const OPERATIONS_PER_HASH = 1000;

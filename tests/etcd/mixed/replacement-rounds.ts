@@ -3,11 +3,11 @@
  * kind joins, catches up and votes, and one of the old kind goes. There are never fewer than three voters, what was
  * acknowledged is in the history once, and at every stop all members are equal.
  */
-import { Prng } from '../../../src/base/stdx/index.js';
-import { currentRevision } from '../../faults/robustness/history.js';
-import { Ledger } from '../../faults/robustness/ledger.js';
-import { useEveryService } from '../../faults/robustness/upgrade-services.js';
-import { Writer } from '../../faults/robustness/writer.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { currentRevision } from '../../faults/robustness/history.ts';
+import { Ledger } from '../../faults/robustness/ledger.ts';
+import { useEveryService } from '../../faults/robustness/upgrade-services.ts';
+import { Writer } from '../../faults/robustness/writer.ts';
 import {
   ClusterProcess,
   type MemberProcess,
@@ -15,8 +15,8 @@ import {
   RawClient,
   sleep,
   TestAuthority,
-} from '../../support/harness/index.js';
-import { untilEqual } from './equality.js';
+} from '../../support/harness/index.ts';
+import { untilEqual } from './equality.ts';
 
 export interface ReplacementOptions {
   /** There and back is one round. */

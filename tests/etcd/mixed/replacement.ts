@@ -4,7 +4,7 @@
  *   npm run test:long -- replacement [--rounds 1] [--seed N] [--writers 16] [--peer-tls]
  */
 import { parseArgs } from 'node:util';
-import { replacementRounds } from './replacement-rounds.js';
+import { replacementRounds } from './replacement-rounds.ts';
 
 const { values } = parseArgs({
   options: {

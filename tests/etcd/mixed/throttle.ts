@@ -1,5 +1,5 @@
 /** Throttles what a relay sends to a member, and can break the first long transfer. */
-import { sleep, type Valves } from '../../support/harness/index.js';
+import { sleep, type Valves } from '../../support/harness/index.ts';
 
 export interface ThrottleOptions {
   /** For each connection. Default: no limit. */

@@ -2,8 +2,8 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { mock } from 'node:test';
-import { NodeDisk } from '../../../src/host/node/fs/disk.js';
-import { LmdbBackend } from '../../../src/host/node/lmdb/backend.js';
+import { NodeDisk } from '../../../src/host/node/fs/disk.ts';
+import { LmdbBackend } from '../../../src/host/node/lmdb/backend.ts';
 
 export interface FileOperation {
   readonly kind: 'create' | 'write' | 'sync' | 'rename' | 'remove';

@@ -1,15 +1,15 @@
 /** The ways in which operators lay out a member's directories, and both directions of the switch as functions. */
 import { cpSync, mkdirSync, readdirSync, renameSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { parseToolFlags } from '../../../src/base/flags/pflag.js';
-import type { LogSink } from '../../../src/base/platform/index.js';
-import { type Layout, layoutOf } from '../../../src/host/data-dir/takeover/layout.js';
-import { takeOverEtcdData } from '../../../src/host/data-dir/takeover/take-over.js';
-import { Call } from '../../../src/programs/utl/command.js';
-import { exportDataDir } from '../../../src/programs/utl/commands/export-data-dir.js';
-import { GLOBAL_FLAGS } from '../../../src/programs/utl/global-flags.js';
-import { tempDir } from '../../support/harness/index.js';
-import { observing } from './file-operations.js';
+import { parseToolFlags } from '../../../src/base/flags/pflag.ts';
+import type { LogSink } from '../../../src/base/platform/index.ts';
+import { type Layout, layoutOf } from '../../../src/host/data-dir/takeover/layout.ts';
+import { takeOverEtcdData } from '../../../src/host/data-dir/takeover/take-over.ts';
+import { Call } from '../../../src/programs/utl/command.ts';
+import { exportDataDir } from '../../../src/programs/utl/commands/export-data-dir.ts';
+import { GLOBAL_FLAGS } from '../../../src/programs/utl/global-flags.ts';
+import { tempDir } from '../../support/harness/index.ts';
+import { observing } from './file-operations.ts';
 
 /** Paths are relative to a root that holds the data directory `data`. */
 export interface Arrangement {

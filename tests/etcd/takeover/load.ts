@@ -1,8 +1,8 @@
 /** Requests of all kinds, drawn by chance: what a log may hold. Refusals are part of it. */
 
-import type { Prng } from '../../../src/base/stdx/index.js';
-import { type Client, connect, EtcdError } from '../../../src/programs/exports/client.js';
-import type { TxnRequest } from '../../../src/rpc/wire/index.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import { type Client, connect, EtcdError } from '../../../src/programs/exports/client.ts';
+import type { TxnRequest } from '../../../src/rpc/wire/index.ts';
 
 export const ROOT = { name: 'root', password: 'secret' };
 export const WRITER = { name: 'writer', password: 'pw' };

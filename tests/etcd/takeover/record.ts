@@ -1,12 +1,12 @@
-/** Records a data directory of each etcd that is installed: `QUOIN_ETCD=... node dist/tests/etcd/takeover/record.js` */
+/** Records a data directory of each etcd that is installed: `QUOIN_ETCD=... node tests/etcd/takeover/record.ts` */
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { findEtcdServers, MemberProcess, sleep, tempDir, versionOf } from '../../support/harness/index.js';
-import { enableAuth, Load, ROOT, WRITER } from './load.js';
-import { writeRecorded } from './recorded.js';
-import { stateOf } from './state.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { findEtcdServers, MemberProcess, sleep, tempDir, versionOf } from '../../support/harness/index.ts';
+import { enableAuth, Load, ROOT, WRITER } from './load.ts';
+import { writeRecorded } from './recorded.ts';
+import { stateOf } from './state.ts';
 
 /** The log's files are made large before they are needed. */
 function withoutZerosAtEnd(content: Buffer): Buffer {

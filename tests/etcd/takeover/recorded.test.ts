@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { MemberProcess, skipWithoutServer, tempDir } from '../../support/harness/index.js';
-import { readRecorded, recordedVersions, unpack } from './recorded.js';
-import { stateOf } from './state.js';
+import { MemberProcess, skipWithoutServer, tempDir } from '../../support/harness/index.ts';
+import { readRecorded, recordedVersions, unpack } from './recorded.ts';
+import { stateOf } from './state.ts';
 
 describe('a data directory of etcd', { skip: skipWithoutServer('quoin') }, () => {
   for (const version of recordedVersions()) {

@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { REPOSITORY_ROOT } from '../../support/harness/index.js';
+import { REPOSITORY_ROOT } from '../../support/harness/index.ts';
 
 export interface Recorded {
   /** Contents in base64, by their names in the data directory. */

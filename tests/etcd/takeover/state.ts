@@ -1,7 +1,7 @@
 /** All of a member's state that clients can see, as lines that are compared. */
 import assert from 'node:assert/strict';
-import { type Client, connect } from '../../../src/programs/exports/client.js';
-import { ROOT } from './load.js';
+import { type Client, connect } from '../../../src/programs/exports/client.ts';
+import { ROOT } from './load.ts';
 
 const REVISIONS = 6;
 const SAVED = ', saved before the compaction';

@@ -1,14 +1,14 @@
 /** One cluster, or single member, that suffers one damage after another. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { openDatabase } from '../../../src/host/data-dir/database.js';
-import { NODE_CRC32 } from '../../../src/host/node/checksum.js';
-import { NodeDisk } from '../../../src/host/node/fs/disk.js';
-import { RECOVERY_PAUSE_MS_MAX } from '../../../src/member/lifecycle/limits.js';
-import { ReadOnlyDisk } from '../../../src/programs/utl/data-dir/read-only-disk.js';
-import { Store } from '../../../src/store/mvcc/index.js';
-import { IndexImageFile, recoverWal } from '../../../src/store/storage/index.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { openDatabase } from '../../../src/host/data-dir/database.ts';
+import { NODE_CRC32 } from '../../../src/host/node/checksum.ts';
+import { NodeDisk } from '../../../src/host/node/fs/disk.ts';
+import { RECOVERY_PAUSE_MS_MAX } from '../../../src/member/lifecycle/limits.ts';
+import { ReadOnlyDisk } from '../../../src/programs/utl/data-dir/read-only-disk.ts';
+import { Store } from '../../../src/store/mvcc/index.ts';
+import { IndexImageFile, recoverWal } from '../../../src/store/storage/index.ts';
 import {
   ClusterProcess,
   eventually,
@@ -16,9 +16,9 @@ import {
   RawClient,
   removeDir,
   sleep,
-} from '../../support/harness/index.js';
-import { FAULTS, type Fault, inflict, isLogPlace, type Place, readFiles } from './faults.js';
-import { Model } from './model.js';
+} from '../../support/harness/index.ts';
+import { FAULTS, type Fault, inflict, isLogPlace, type Place, readFiles } from './faults.ts';
+import { Model } from './model.ts';
 
 const STATES = ['running', 'running', 'running', 'killed', 'stopped'] as const;
 const SCRUB_MS = 150;

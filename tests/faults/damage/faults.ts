@@ -1,7 +1,7 @@
 /** The damage that a disk can do, and the places in a member's files where it is done. */
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, truncateSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Prng } from '../../../src/base/stdx/index.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
 
 export const FAULTS = ['flip', 'zero', 'misdirect', 'lose-write', 'truncate'] as const;
 export type Fault = (typeof FAULTS)[number];

@@ -1,15 +1,15 @@
 /** A history of writes that is known exactly, and checks of what a member serves against it. */
 import assert from 'node:assert/strict';
-import type { Prng } from '../../../src/base/stdx/index.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
 import {
   AuthRoleListResponse,
   KeyValue,
   RangeResponse,
   SnapshotResponse,
   WatchResponse,
-} from '../../../src/rpc/wire/index.js';
-import { BoltFile } from '../../../src/store/bolt/index.js';
-import { mainOfRevisionKey, subOfRevisionKey } from '../../../src/store/mvcc/index.js';
+} from '../../../src/rpc/wire/index.ts';
+import { BoltFile } from '../../../src/store/bolt/index.ts';
+import { mainOfRevisionKey, subOfRevisionKey } from '../../../src/store/mvcc/index.ts';
 import {
   decode,
   encode,
@@ -17,7 +17,7 @@ import {
   type Message,
   type RawClient,
   sleep,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const RPC = '/etcdserverpb.';
 const COUNTER = 'counter';

@@ -4,15 +4,15 @@
  */
 import assert from 'node:assert/strict';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { crc32c, type Prng } from '../../../src/base/stdx/index.js';
-import { gunzip } from '../../../src/host/node/gunzip.js';
-import { RESET_WAIT_MS } from '../../../src/rpc/transport/grpc/limits.js';
-import { Intake, type MethodHandler, type ServerCall } from '../../../src/rpc/transport/index.js';
-import { ManualClock } from '../../support/fixtures/manual-clock.js';
-import { grpcMessage } from '../../support/fixtures/transport/raw-peer.js';
-import { ServerFixture } from '../../support/fixtures/transport/server-fixture.js';
-import type { Cost } from './cost.js';
-import { anySize, damaged, piecesOf, times } from './inputs.js';
+import { crc32c, type Prng } from '../../../src/base/stdx/index.ts';
+import { gunzip } from '../../../src/host/node/gunzip.ts';
+import { RESET_WAIT_MS } from '../../../src/rpc/transport/grpc/limits.ts';
+import { Intake, type MethodHandler, type ServerCall } from '../../../src/rpc/transport/index.ts';
+import { ManualClock } from '../../support/fixtures/manual-clock.ts';
+import { grpcMessage } from '../../support/fixtures/transport/raw-peer.ts';
+import { ServerFixture } from '../../support/fixtures/transport/server-fixture.ts';
+import type { Cost } from './cost.ts';
+import { anySize, damaged, piecesOf, times } from './inputs.ts';
 
 const MIB = 2 ** 20;
 const MESSAGE_BYTES_MAX = 2 * MIB;

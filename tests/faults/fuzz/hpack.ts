@@ -3,13 +3,13 @@
  * the fields that it was made from.
  */
 import assert from 'node:assert/strict';
-import type { Prng } from '../../../src/base/stdx/index.js';
-import { HpackDecoder } from '../../../src/rpc/transport/http2/hpack-decoder.js';
-import { HEADER_BLOCK_BYTES_MAX } from '../../../src/rpc/transport/http2/limits.js';
-import { headerFrames, REQUEST_FIELDS } from '../../support/fixtures/transport/raw-peer.js';
-import { ServerFixture } from '../../support/fixtures/transport/server-fixture.js';
-import type { Cost } from './cost.js';
-import { anySize, damaged, piecesOf, times } from './inputs.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import { HpackDecoder } from '../../../src/rpc/transport/http2/hpack-decoder.ts';
+import { HEADER_BLOCK_BYTES_MAX } from '../../../src/rpc/transport/http2/limits.ts';
+import { headerFrames, REQUEST_FIELDS } from '../../support/fixtures/transport/raw-peer.ts';
+import { ServerFixture } from '../../support/fixtures/transport/server-fixture.ts';
+import type { Cost } from './cost.ts';
+import { anySize, damaged, piecesOf, times } from './inputs.ts';
 
 type Field = readonly [string, string];
 

@@ -6,14 +6,14 @@ import assert from 'node:assert/strict';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { HttpRequest, Respond } from '../../../src/base/platform/index.js';
-import type { Prng } from '../../../src/base/stdx/index.js';
-import { createHttpServer } from '../../../src/host/node/http/http-server.js';
-import { ShortRequests } from '../../../src/host/node/http/short-requests.js';
-import { OpenConnections } from '../../../src/host/node/net/open-connections.js';
-import { callerOf } from '../../../src/member/api/gateway/caller.js';
-import type { Cost } from './cost.js';
-import { anySize, damaged, piecesOf, times } from './inputs.js';
+import type { HttpRequest, Respond } from '../../../src/base/platform/index.ts';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import { createHttpServer } from '../../../src/host/node/http/http-server.ts';
+import { ShortRequests } from '../../../src/host/node/http/short-requests.ts';
+import { OpenConnections } from '../../../src/host/node/net/open-connections.ts';
+import { callerOf } from '../../../src/member/api/gateway/caller.ts';
+import type { Cost } from './cost.ts';
+import { anySize, damaged, piecesOf, times } from './inputs.ts';
 
 const PATHS = [
   '/v3/kv/put',

@@ -1,5 +1,5 @@
 /** What the fuzzers have in common: sizes, damage, and the pieces in which input arrives. */
-import type { Prng } from '../../../src/base/stdx/index.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
 
 /** What one read from a socket returns at most. */
 export const READ_BYTES = 65_536;

@@ -1,13 +1,13 @@
 /** Random requests to the JSON gateway: valid ones in every spelling, nearly valid ones, and very long ones. */
-import type { Prng } from '../../../src/base/stdx/index.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
 import {
   Kind,
   type MessageField,
   type MessageType,
   RPC_METHODS,
   type RpcMethod,
-} from '../../../src/rpc/wire/index.js';
-import { anySize, damaged, times } from './inputs.js';
+} from '../../../src/rpc/wire/index.ts';
+import { anySize, damaged, times } from './inputs.ts';
 
 const METHODS = RPC_METHODS.filter(({ gatewayPaths }) => gatewayPaths.length > 0);
 /** Those with lists or nested messages are chosen more often. */

@@ -3,15 +3,15 @@
  * that `JSON.parse` accepts must not be a syntax error.
  */
 import assert from 'node:assert/strict';
-import type { BodyReader, HttpRequest } from '../../../src/base/platform/index.js';
-import type { Prng } from '../../../src/base/stdx/index.js';
-import { gatewayEndpoints } from '../../../src/member/api/index.js';
-import { CallCounters, type MethodHandler, type ServerCall } from '../../../src/rpc/transport/index.js';
-import type { RpcMethod } from '../../../src/rpc/wire/index.js';
-import { ManualClock } from '../../support/fixtures/manual-clock.js';
-import type { Cost } from './cost.js';
-import { piecesOf } from './inputs.js';
-import { anyJsonRequest } from './json-texts.js';
+import type { BodyReader, HttpRequest } from '../../../src/base/platform/index.ts';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import { gatewayEndpoints } from '../../../src/member/api/index.ts';
+import { CallCounters, type MethodHandler, type ServerCall } from '../../../src/rpc/transport/index.ts';
+import type { RpcMethod } from '../../../src/rpc/wire/index.ts';
+import { ManualClock } from '../../support/fixtures/manual-clock.ts';
+import type { Cost } from './cost.ts';
+import { piecesOf } from './inputs.ts';
+import { anyJsonRequest } from './json-texts.ts';
 
 export const MESSAGE_BYTES_MAX = 2 * 2 ** 20;
 const PARSED_BYTES_MAX = 100_000;

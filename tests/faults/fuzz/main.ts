@@ -6,13 +6,13 @@
  * `--count` is the number of HTTP/2 conversations, and the costlier targets get a share of it. `--seconds` replaces it.
  */
 import { parseArgs } from 'node:util';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { fuzzHttp2 } from '../../../src/rpc/transport/http2.fuzz.js';
-import { Cost } from './cost.js';
-import { fuzzGzip } from './gzip.js';
-import { fuzzHpack } from './hpack.js';
-import { fuzzHttp1 } from './http1.js';
-import { fuzzJson } from './json.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { fuzzHttp2 } from '../../../src/rpc/transport/http2.fuzz.ts';
+import { Cost } from './cost.ts';
+import { fuzzGzip } from './gzip.ts';
+import { fuzzHpack } from './hpack.ts';
+import { fuzzHttp1 } from './http1.ts';
+import { fuzzJson } from './json.ts';
 
 interface Target {
   /** It runs for one seed in this many. */

@@ -1,8 +1,8 @@
 /** The commands that write files, and what each may leave when it is interrupted. */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
-import { succeeds } from '../../features/backup/support.js';
-import { type Source, served } from './source.js';
+import { succeeds } from '../../features/backup/support.ts';
+import { type Source, served } from './source.ts';
 
 /** `absent`: the command has not made its result, and nothing could be taken for it. */
 export type Outcome = 'whole' | 'refused' | 'absent';

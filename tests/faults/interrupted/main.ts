@@ -8,10 +8,10 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, readdirSync, realpathSync, rmSync, statfsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { freePort, REPOSITORY_ROOT, tempDir } from '../../support/harness/index.js';
-import { type Command, commandsOf, type Outcome } from './commands.js';
-import { makeSource } from './source.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { freePort, REPOSITORY_ROOT, tempDir } from '../../support/harness/index.ts';
+import { type Command, commandsOf, type Outcome } from './commands.ts';
+import { makeSource } from './source.ts';
 
 /** Too little for a lock file, for the first records, for half of the data, and for a second copy of it. */
 const FREE_KIB = [0, 84, 300, 800];
@@ -36,7 +36,7 @@ const source = await makeSource();
 
 /** A server has done its work when it is ready, and is killed then. */
 async function run({ line: [program, ...args] }: Command, killAt = 0) {
-  const hook = new URL('./kill-hook.js', import.meta.url).href;
+  const hook = new URL('./kill-hook.ts', import.meta.url).href;
   const child = spawn(
     process.execPath,
     ['--import', hook, `${REPOSITORY_ROOT}/bin/${program === 'quoin' ? 'quoin.cjs' : program}`, ...args],

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { connectRpc } from '../../../src/host/node/client/rpc-client.js';
-import { startServer } from '../../../src/programs/exports/server.js';
+import { connectRpc } from '../../../src/host/node/client/rpc-client.ts';
+import { startServer } from '../../../src/programs/exports/server.ts';
 import {
   ALL_KEYS,
   archiveAt,
@@ -12,8 +12,8 @@ import {
   clientOf,
   lineOf,
   succeeds,
-} from '../../features/backup/support.js';
-import { MemberProcess, tempDir } from '../../support/harness/index.js';
+} from '../../features/backup/support.ts';
+import { MemberProcess, tempDir } from '../../support/harness/index.ts';
 
 export interface Source {
   /** Holds `saved.db`, `archive`, and the data directories `stopped`, `damaged` and `with-copy`. */

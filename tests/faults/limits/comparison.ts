@@ -1,10 +1,10 @@
 /** Runs the trials on Quoin, and on etcd with a fifth less memory where that decides the verdict. */
 
-import { Prng } from '../../../src/base/stdx/index.js';
-import { LEASE_METHODS } from '../../../src/clients/client/index.js';
-import { callPatiently, KeySet, LEASE_TTL_SECONDS, SMALL_KEY_BYTES, SMALL_VALUE_BYTES } from './key-set.js';
-import { LimitedCluster, MIB, type Outcome, type Setting } from './limited-cluster.js';
-import { type Content, KINDS, type Kind, LEASE_ID, type Trial } from './trials.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { LEASE_METHODS } from '../../../src/clients/client/index.ts';
+import { callPatiently, KeySet, LEASE_TTL_SECONDS, SMALL_KEY_BYTES, SMALL_VALUE_BYTES } from './key-set.ts';
+import { LimitedCluster, MIB, type Outcome, type Setting } from './limited-cluster.ts';
+import { type Content, KINDS, type Kind, LEASE_ID, type Trial } from './trials.ts';
 
 const ETCD_MEMORY_SHARE = 0.8;
 const ETCD_RUNS = 3;

@@ -1,10 +1,10 @@
 /** Fills Quoin until it refuses. It must then be able to replace a member, restart, clean up and go on. */
 
-import { Prng } from '../../../src/base/stdx/index.js';
-import { CallError, COMPACT, type LoadConnection, RANGE } from '../../../src/clients/bench/index.js';
-import { KV_METHODS, LEASE_METHODS, MAINTENANCE_METHODS } from '../../../src/clients/client/index.js';
-import { AlarmAction, Reason } from '../../../src/rpc/wire/index.js';
-import type { Result } from './comparison.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { CallError, COMPACT, type LoadConnection, RANGE } from '../../../src/clients/bench/index.ts';
+import { KV_METHODS, LEASE_METHODS, MAINTENANCE_METHODS } from '../../../src/clients/client/index.ts';
+import { AlarmAction, Reason } from '../../../src/rpc/wire/index.ts';
+import type { Result } from './comparison.ts';
 import {
   ALL_KEYS,
   callPatiently,
@@ -15,8 +15,8 @@ import {
   SMALL_KEY_BYTES,
   SMALL_VALUE_BYTES,
   TXNS_IN_FLIGHT,
-} from './key-set.js';
-import { LimitedCluster, type Setting, TRIAL_TIMEOUT_MS, WrongResponse } from './limited-cluster.js';
+} from './key-set.ts';
+import { LimitedCluster, type Setting, TRIAL_TIMEOUT_MS, WrongResponse } from './limited-cluster.ts';
 
 const LEASE_CALLS_IN_FLIGHT = 256;
 const OVERWRITTEN_KEYS = 1024;

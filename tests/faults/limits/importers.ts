@@ -1,9 +1,9 @@
 /** Programs that hold a lock while they start many calls at once, on one connection with TLS. Every fourth call is a get. */
-import { goProgram } from '../../../bench/go-program.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { TestClient } from '../../support/harness/clients/client.js';
-import { channelCredentials, runCommand } from '../../support/harness/index.js';
-import { TRIAL_TIMEOUT_MS } from './limited-cluster.js';
+import { goProgram } from '../../../bench/go-program.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { TestClient } from '../../support/harness/clients/client.ts';
+import { channelCredentials, runCommand } from '../../support/harness/index.ts';
+import { TRIAL_TIMEOUT_MS } from './limited-cluster.ts';
 
 export const CALLS = 30_000;
 /** Node.js closes a connection for which it has queued 5,000 frames. */

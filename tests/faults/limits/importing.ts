@@ -3,12 +3,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ProxyProcess } from '../../features/proxy/proxy-process.js';
-import { eventually, freePort, httpGet, TestAuthority, tempDir } from '../../support/harness/index.js';
-import { makeMemoryGroup } from '../../support/harness/memory-group.js';
-import type { Result } from './comparison.js';
-import { CALLS, IMPORTERS } from './importers.js';
-import { LimitedCluster, type Setting } from './limited-cluster.js';
+import { ProxyProcess } from '../../features/proxy/proxy-process.ts';
+import { eventually, freePort, httpGet, TestAuthority, tempDir } from '../../support/harness/index.ts';
+import { makeMemoryGroup } from '../../support/harness/memory-group.ts';
+import type { Result } from './comparison.ts';
+import { CALLS, IMPORTERS } from './importers.ts';
+import { LimitedCluster, type Setting } from './limited-cluster.ts';
 
 type Route = (
   member: string,

@@ -1,11 +1,11 @@
 /** Numbered keys whose values tell their number, so that any response can be checked without a copy of the data. */
 
-import { Prng } from '../../../src/base/stdx/index.js';
-import { callUnary, type LoadConnection, TXN } from '../../../src/clients/bench/index.js';
-import type { Method } from '../../../src/clients/client/index.js';
-import { type KeyValue, PutRequest, RequestOp, TxnRequest } from '../../../src/rpc/wire/index.js';
-import { varint } from '../../support/harness/index.js';
-import { TRIAL_TIMEOUT_MS, WrongResponse } from './limited-cluster.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { callUnary, type LoadConnection, TXN } from '../../../src/clients/bench/index.ts';
+import type { Method } from '../../../src/clients/client/index.ts';
+import { type KeyValue, PutRequest, RequestOp, TxnRequest } from '../../../src/rpc/wire/index.ts';
+import { varint } from '../../support/harness/index.ts';
+import { TRIAL_TIMEOUT_MS, WrongResponse } from './limited-cluster.ts';
 
 const PREFIX = 'data/';
 const DIGITS = 10;

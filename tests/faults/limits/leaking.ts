@@ -1,13 +1,13 @@
 /** Leaks one kind of thing until Quoin refuses. It must then still accept peers, restart, and be cleaned up. */
 
-import { type Leaked, leak, leakConnections, leakLeases, leakWatchers } from '../../../bench/leaks.js';
-import { COMPACT, type LoadConnection, RANGE } from '../../../src/clients/bench/index.js';
-import { KV_METHODS, LEASE_METHODS, MAINTENANCE_METHODS } from '../../../src/clients/client/index.js';
-import { AlarmAction, Reason } from '../../../src/rpc/wire/index.js';
-import { httpGet } from '../../support/harness/index.js';
-import type { Result } from './comparison.js';
-import { ALL_KEYS, callPatiently, KeySet, SMALL_VALUE_BYTES, TXNS_IN_FLIGHT } from './key-set.js';
-import { LimitedCluster, type Setting, WrongResponse } from './limited-cluster.js';
+import { type Leaked, leak, leakConnections, leakLeases, leakWatchers } from '../../../bench/leaks.ts';
+import { COMPACT, type LoadConnection, RANGE } from '../../../src/clients/bench/index.ts';
+import { KV_METHODS, LEASE_METHODS, MAINTENANCE_METHODS } from '../../../src/clients/client/index.ts';
+import { AlarmAction, Reason } from '../../../src/rpc/wire/index.ts';
+import { httpGet } from '../../support/harness/index.ts';
+import type { Result } from './comparison.ts';
+import { ALL_KEYS, callPatiently, KeySet, SMALL_VALUE_BYTES, TXNS_IN_FLIGHT } from './key-set.ts';
+import { LimitedCluster, type Setting, WrongResponse } from './limited-cluster.ts';
 
 const ENDLESS = Number.POSITIVE_INFINITY;
 /** Long keys fill the memory with the fewest requests. */

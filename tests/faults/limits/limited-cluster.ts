@@ -1,9 +1,9 @@
 /** A cluster in which each member has a cgroup with a memory limit. */
 import { rmdirSync } from 'node:fs';
-import { ANY_CERTIFICATE } from '../../../bench/leaks.js';
-import { memoryOf } from '../../../bench/process-usage.js';
-import { call, type LoadConnection, parseEndpoint, RANGE } from '../../../src/clients/bench/index.js';
-import { connectForLoad } from '../../../src/programs/cmd/bench-connect.js';
+import { ANY_CERTIFICATE } from '../../../bench/leaks.ts';
+import { memoryOf } from '../../../bench/process-usage.ts';
+import { call, type LoadConnection, parseEndpoint, RANGE } from '../../../src/clients/bench/index.ts';
+import { connectForLoad } from '../../../src/programs/cmd/bench-connect.ts';
 import {
   ClusterProcess,
   describeExit,
@@ -12,8 +12,8 @@ import {
   type Program,
   removeDir,
   sleep,
-} from '../../support/harness/index.js';
-import { makeMemoryGroup } from '../../support/harness/memory-group.js';
+} from '../../support/harness/index.ts';
+import { makeMemoryGroup } from '../../support/harness/memory-group.ts';
 
 export const MIB = 2 ** 20;
 /** How long a request, a start or a catch-up may take. */

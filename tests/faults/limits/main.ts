@@ -4,15 +4,15 @@
  */
 import { rmdirSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { shellWord } from '../../../src/base/stdx/index.js';
-import { findEtcdProgram, versionOf } from '../../support/harness/index.js';
-import { makeMemoryGroup } from '../../support/harness/memory-group.js';
-import { compare, type Result } from './comparison.js';
-import { fill, SHAPES } from './filling.js';
-import { IMPORTS, importEach } from './importing.js';
-import { LEAKS, leakEach } from './leaking.js';
-import type { Outcome, Setting } from './limited-cluster.js';
-import { KINDS } from './trials.js';
+import { shellWord } from '../../../src/base/stdx/index.ts';
+import { findEtcdProgram, versionOf } from '../../support/harness/index.ts';
+import { makeMemoryGroup } from '../../support/harness/memory-group.ts';
+import { compare, type Result } from './comparison.ts';
+import { fill, SHAPES } from './filling.ts';
+import { IMPORTS, importEach } from './importing.ts';
+import { LEAKS, leakEach } from './leaking.ts';
+import type { Outcome, Setting } from './limited-cluster.ts';
+import { KINDS } from './trials.ts';
 
 const { values: flags } = parseArgs({
   options: {

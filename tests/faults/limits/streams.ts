@@ -1,15 +1,15 @@
 /** The streaming calls of the trials, with checks of what they deliver. */
 import { createHash } from 'node:crypto';
-import { CallError, type LoadConnection } from '../../../src/clients/bench/index.js';
-import { SNAPSHOT, WATCH } from '../../../src/clients/client/index.js';
+import { CallError, type LoadConnection } from '../../../src/clients/bench/index.ts';
+import { SNAPSHOT, WATCH } from '../../../src/clients/client/index.ts';
 import {
   type Event,
   WatchCreateRequest,
   WatchRequest,
   type WatchResponse,
-} from '../../../src/rpc/wire/index.js';
-import { eventually } from '../../support/harness/index.js';
-import { TRIAL_TIMEOUT_MS, WrongResponse } from './limited-cluster.js';
+} from '../../../src/rpc/wire/index.ts';
+import { eventually } from '../../support/harness/index.ts';
+import { TRIAL_TIMEOUT_MS, WrongResponse } from './limited-cluster.ts';
 
 /** Downloads a snapshot, and checks the SHA-256 hash with which it ends. */
 export async function checkSnapshot(connection: LoadConnection): Promise<void> {

@@ -1,12 +1,12 @@
 /** The bursts, reads, watches and clean-ups that Quoin must complete if etcd does. */
 
-import type { Prng } from '../../../src/base/stdx/index.js';
-import { COMPACT, type LoadConnection, PUT, RANGE, TXN } from '../../../src/clients/bench/index.js';
-import { KV_METHODS, LEASE_METHODS } from '../../../src/clients/client/index.js';
-import { EventType, RangeRequest, RequestOp } from '../../../src/rpc/wire/index.js';
-import { callPatiently, checkCount, inParallel, KeySet, SMALL_KEY_BYTES } from './key-set.js';
-import { MIB, WrongResponse } from './limited-cluster.js';
-import { checkSnapshot, WatchStream } from './streams.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import { COMPACT, type LoadConnection, PUT, RANGE, TXN } from '../../../src/clients/bench/index.ts';
+import { KV_METHODS, LEASE_METHODS } from '../../../src/clients/client/index.ts';
+import { EventType, RangeRequest, RequestOp } from '../../../src/rpc/wire/index.ts';
+import { callPatiently, checkCount, inParallel, KeySet, SMALL_KEY_BYTES } from './key-set.ts';
+import { MIB, WrongResponse } from './limited-cluster.ts';
+import { checkSnapshot, WatchStream } from './streams.ts';
 
 export const LEASE_ID = 7n;
 const OTHER_KEY = Buffer.from('other');

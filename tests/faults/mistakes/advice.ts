@@ -1,9 +1,9 @@
 /** Finds the commands that Quoin's members and `doctor` print, and tries each on the same files. */
 import { delimiter, dirname, join } from 'node:path';
-import { runCommand } from '../../support/harness/index.js';
-import type { Host } from './host.js';
-import { awaitService, SHORT_WAIT_MS } from './play.js';
-import { copyVolume, type Site } from './site.js';
+import { runCommand } from '../../support/harness/index.ts';
+import type { Host } from './host.ts';
+import { awaitService, SHORT_WAIT_MS } from './play.ts';
+import { copyVolume, type Site } from './site.ts';
 
 interface Advice {
   readonly text: string;

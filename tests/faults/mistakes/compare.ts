@@ -2,10 +2,10 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { followAdvice } from './advice.js';
-import type { Schedule } from './events.js';
-import { awaitService, play, type Service, SHORT_WAIT_MS } from './play.js';
-import { Site } from './site.js';
+import { followAdvice } from './advice.ts';
+import type { Schedule } from './events.ts';
+import { awaitService, play, type Service, SHORT_WAIT_MS } from './play.ts';
+import { Site } from './site.ts';
 
 export interface Comparison {
   readonly etcd: Service;

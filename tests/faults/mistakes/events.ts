@@ -1,10 +1,10 @@
 /** Ordinary events and mistakes. Each draws all its choices beforehand, so that both programs meet the same. */
 import { closeSync, existsSync, openSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { findEtcdProgram, runCommand, sleep } from '../../support/harness/index.js';
-import type { Host } from './host.js';
-import { ELECTION_MS, holdsWithin, linger } from './pace.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { findEtcdProgram, runCommand, sleep } from '../../support/harness/index.ts';
+import type { Host } from './host.ts';
+import { ELECTION_MS, holdsWithin, linger } from './pace.ts';
 import {
   copyVolume,
   FOREIGN_KEY,
@@ -15,7 +15,7 @@ import {
   type Site,
   startOf,
   valueFor,
-} from './site.js';
+} from './site.ts';
 
 export interface Event {
   readonly text: string;

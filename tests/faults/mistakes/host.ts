@@ -1,6 +1,6 @@
 /** One machine of a schedule: its name, ports and volume, the settings in its unit file, and the process that runs on it. */
-import { httpGet, MemberProcess, type Program } from '../../support/harness/index.js';
-import { ELECTION_MS, holdsWithin, noteStart, stretched } from './pace.js';
+import { httpGet, MemberProcess, type Program } from '../../support/harness/index.ts';
+import { ELECTION_MS, holdsWithin, noteStart, stretched } from './pace.ts';
 
 const START_MS_MAX = 15_000;
 const REQUEST_MS_MAX = 3000;

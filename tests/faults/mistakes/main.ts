@@ -4,9 +4,9 @@
  *   npm run test:long -- mistakes [--schedules 200] [--seed N] [--parallel 8] [--list] [--logs]
  */
 import { parseArgs } from 'node:util';
-import { findServer } from '../../support/harness/index.js';
-import { type Comparison, compare } from './compare.js';
-import { type Schedule, scheduleOf } from './events.js';
+import { findServer } from '../../support/harness/index.ts';
+import { type Comparison, compare } from './compare.ts';
+import { type Schedule, scheduleOf } from './events.ts';
 
 const { values } = parseArgs({
   options: {

@@ -1,5 +1,5 @@
 /** On a busy machine a pause of fixed length would end before the members have acted, so all waits stretch with the load. */
-import { sleep } from '../../support/harness/index.js';
+import { sleep } from '../../support/harness/index.ts';
 
 /** Short, but long enough for a machine that runs dozens of members at once. */
 export const ELECTION_MS = 500;

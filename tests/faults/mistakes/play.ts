@@ -1,7 +1,7 @@
 /** Plays a schedule against one program, and finds out what became of the acknowledged writes. */
-import type { Schedule } from './events.js';
-import { ELECTION_MS, holdsWithin } from './pace.js';
-import { FOREIGN_KEY, type Site, valueFor } from './site.js';
+import type { Schedule } from './events.ts';
+import { ELECTION_MS, holdsWithin } from './pace.ts';
+import { FOREIGN_KEY, type Site, valueFor } from './site.ts';
 
 /** `right`: a member serves every acknowledged write and takes a new one, and none serves anything else. */
 export interface Service {

@@ -1,9 +1,9 @@
 /** The three members of one program that a schedule is played against, and a writer that remembers what they acknowledge. */
 import { closeSync, existsSync, openSync, readdirSync, readSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { freePort, type Program, removeDir, runCommand, tempDir } from '../../support/harness/index.js';
-import { Host } from './host.js';
-import { ELECTION_MS, holdsWithin } from './pace.js';
+import { freePort, type Program, removeDir, runCommand, tempDir } from '../../support/harness/index.ts';
+import { Host } from './host.ts';
+import { ELECTION_MS, holdsWithin } from './pace.ts';
 
 export const NAMES = ['a', 'b', 'c'] as const;
 /** The first value of a key that is overwritten at once. */

@@ -13,11 +13,11 @@ import {
   programUnderTest,
   sleep,
   TestAuthority,
-} from '../../support/harness/index.js';
-import { FarClient } from './far-client.js';
-import { NetnsMember, type NetnsMemberOptions } from './member.js';
-import { Network, whyNoNetwork } from './network.js';
-import { whyNoSlowCable } from './slow-cable.js';
+} from '../../support/harness/index.ts';
+import { FarClient } from './far-client.ts';
+import { NetnsMember, type NetnsMemberOptions } from './member.ts';
+import { Network, whyNoNetwork } from './network.ts';
+import { whyNoSlowCable } from './slow-cable.ts';
 
 const { values } = parseArgs({
   options: {

@@ -6,9 +6,9 @@ import {
   findEtcdProgram,
   REPOSITORY_ROOT,
   type TlsAccess,
-} from '../../support/harness/index.js';
-import type { NetnsMember } from './member.js';
-import type { Network } from './network.js';
+} from '../../support/harness/index.ts';
+import type { NetnsMember } from './member.ts';
+import type { Network } from './network.ts';
 
 const CONNECTIONS = 12;
 const OUTPUT_CHARS_KEPT = 65_536;

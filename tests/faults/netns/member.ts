@@ -1,6 +1,6 @@
 /** A member in a network namespace of its own: real etcd or Quoin, on the node's address. */
 import { createConnection } from 'node:net';
-import { type CallOptions, connect, type TestClient } from '../../support/harness/clients/client.js';
+import { type CallOptions, connect, type TestClient } from '../../support/harness/clients/client.ts';
 import {
   channelCredentials,
   eventually,
@@ -11,8 +11,8 @@ import {
   parseMetrics,
   removeDir,
   type TlsAccess,
-} from '../../support/harness/index.js';
-import type { Network } from './network.js';
+} from '../../support/harness/index.ts';
+import type { Network } from './network.ts';
 
 const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;

@@ -5,7 +5,7 @@
  * Needs root and the `ip` program (iproute2).
  */
 import { execFileSync } from 'node:child_process';
-import { type CableOptions, SlowCable } from './slow-cable.js';
+import { type CableOptions, SlowCable } from './slow-cable.ts';
 
 /** Several networks may be up at once. */
 const PREFIX = `10.213.${process.pid % 256}`;

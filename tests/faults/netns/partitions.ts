@@ -13,7 +13,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { parseArgs } from 'node:util';
-import { HEALTHY_AFTER_MS } from '../../../src/store/membership/index.js';
+import { HEALTHY_AFTER_MS } from '../../../src/store/membership/index.ts';
 import {
   eventually,
   type Program,
@@ -22,9 +22,9 @@ import {
   skipWithoutServer,
   sleep,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
-import { NetnsMember, type Refusal } from './member.js';
-import { Network, whyNoNetwork } from './network.js';
+} from '../../support/harness/index.ts';
+import { NetnsMember, type Refusal } from './member.ts';
+import { Network, whyNoNetwork } from './network.ts';
 
 const { values } = parseArgs({
   options: {

@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { findInPath, removeDir, tempDir } from '../../support/harness/index.js';
+import { findInPath, removeDir, tempDir } from '../../support/harness/index.ts';
 
 export interface CableOptions {
   /** In each direction. */

@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { rmdirSync } from 'node:fs';
 import { connect } from 'node:net';
 import { Worker } from 'node:worker_threads';
-import { memoryOf } from '../../../bench/process-usage.js';
+import { memoryOf } from '../../../bench/process-usage.ts';
 import {
   describeExit,
   eventually,
@@ -16,11 +16,11 @@ import {
   freePort,
   MemberProcess,
   sleep,
-} from '../../support/harness/index.js';
-import { type MemoryGroup, makeMemoryGroup } from '../../support/harness/memory-group.js';
-import { CostlyClient } from './costly-client.js';
-import { COSTLY_INPUTS, type CostlyInput, type Port } from './costly-inputs.js';
-import type { ProbeOptions } from './health-probe.js';
+} from '../../support/harness/index.ts';
+import { type MemoryGroup, makeMemoryGroup } from '../../support/harness/memory-group.ts';
+import { CostlyClient } from './costly-client.ts';
+import { COSTLY_INPUTS, type CostlyInput, type Port } from './costly-inputs.ts';
+import type { ProbeOptions } from './health-probe.ts';
 
 export interface AnonymousOptions {
   /** How long each input is sent to each port. */
@@ -131,7 +131,7 @@ async function play(servers: Servers, input: CostlyInput, port: Port, seconds: n
     priority: PRIORITY,
     results,
   };
-  const probe = new Worker(new URL('./health-probe.js', import.meta.url), { workerData });
+  const probe = new Worker(new URL('./health-probe.ts', import.meta.url), { workerData });
   await once(probe, 'message');
   const client = new CostlyClient(input, servers.ports[port], port === 'tls');
   void client.run();

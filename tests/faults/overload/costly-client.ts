@@ -2,11 +2,11 @@
 import { connect, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
-import { Flag, FrameType, PREFACE } from '../../../src/rpc/transport/http2/frame.js';
-import { FrameReader } from '../../../src/rpc/transport/http2/frame-reader.js';
-import { WINDOW_BYTES_DEFAULT } from '../../../src/rpc/transport/http2/limits.js';
-import { sleep } from '../../support/harness/index.js';
-import type { CostlyInput } from './costly-inputs.js';
+import { Flag, FrameType, PREFACE } from '../../../src/rpc/transport/http2/frame.ts';
+import { FrameReader } from '../../../src/rpc/transport/http2/frame-reader.ts';
+import { WINDOW_BYTES_DEFAULT } from '../../../src/rpc/transport/http2/limits.ts';
+import { sleep } from '../../support/harness/index.ts';
+import type { CostlyInput } from './costly-inputs.ts';
 
 const BATCH_BYTES = 65_536;
 /** Connections are opened this many at a time, so that the kernel's queue of new ones does not overflow. */

@@ -1,14 +1,14 @@
 /** For each entry point, the inputs that cost a server most and need no login. */
 import { gzipSync } from 'node:zlib';
-import { ByteWriter } from '../../../src/base/stdx/index.js';
-import { Flag, FrameType } from '../../../src/rpc/transport/http2/frame.js';
+import { ByteWriter } from '../../../src/base/stdx/index.ts';
+import { Flag, FrameType } from '../../../src/rpc/transport/http2/frame.ts';
 import {
   frame,
   grpcMessage,
   headerFrames,
   RawPeer,
   uint32,
-} from '../../support/fixtures/transport/raw-peer.js';
+} from '../../support/fixtures/transport/raw-peer.ts';
 
 export type Port = 'client' | 'tls' | 'metrics' | 'console' | 'proxy' | 'proxy metrics' | 'gateway';
 

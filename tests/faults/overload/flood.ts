@@ -1,9 +1,9 @@
 /** The greedy connections of an overload run. They have a thread of their own, so that they do not delay the polite client. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { sleep } from '../../support/harness/index.js';
-import { GreedyClient, type Protocol } from './greedy-client.js';
-import { pickRequest } from './large-requests.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { sleep } from '../../support/harness/index.ts';
+import { GreedyClient, type Protocol } from './greedy-client.ts';
+import { pickRequest } from './large-requests.ts';
 
 export interface FloodOptions {
   readonly url: string;

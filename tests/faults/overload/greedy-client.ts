@@ -3,10 +3,10 @@ import { Agent, request as httpRequest } from 'node:http';
 import { type ClientHttp2Session, connect } from 'node:http2';
 import type { Readable } from 'node:stream';
 import { WebSocket } from 'ws';
-import type { Prng } from '../../../src/base/stdx/index.js';
-import { shortJson } from '../../../src/member/api/gateway/json-body.js';
-import { sleep } from '../../support/harness/index.js';
-import type { LargeRequest } from './large-requests.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import { shortJson } from '../../../src/member/api/gateway/json-body.ts';
+import { sleep } from '../../support/harness/index.ts';
+import type { LargeRequest } from './large-requests.ts';
 
 export type Protocol = 'grpc' | 'json' | 'websocket';
 

@@ -1,5 +1,5 @@
 /** The largest legal requests of every kind, and the data that they work on. */
-import { encodeUtf8, type Prng } from '../../../src/base/stdx/index.js';
+import { encodeUtf8, type Prng } from '../../../src/base/stdx/index.ts';
 import {
   Compare,
   CompareTarget,
@@ -14,7 +14,7 @@ import {
   TxnRequest,
   WatchCreateRequest,
   WatchRequest,
-} from '../../../src/rpc/wire/index.js';
+} from '../../../src/rpc/wire/index.ts';
 
 /** This and the smaller counts in the requests below are the most that a member in 256 MiB serves. */
 export const LARGE_KEYS = 16;

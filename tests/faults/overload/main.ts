@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import { rmdirSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { memoryOf } from '../../../bench/process-usage.js';
+import { memoryOf } from '../../../bench/process-usage.ts';
 import {
   COMPACT,
   call,
@@ -17,13 +17,13 @@ import {
   type LoadConnection,
   parseEndpoint,
   STATUS,
-} from '../../../src/clients/bench/index.js';
-import { connectForLoad } from '../../../src/programs/cmd/bench-connect.js';
-import { LeaseGrantRequest } from '../../../src/rpc/wire/index.js';
-import { describeExit, MemberProcess, skipUnless, sleep } from '../../support/harness/index.js';
-import { type MemoryGroup, makeMemoryGroup } from '../../support/harness/memory-group.js';
-import { floodAnonymously } from './anonymous.js';
-import type { FloodOptions, FloodResult } from './flood.js';
+} from '../../../src/clients/bench/index.ts';
+import { connectForLoad } from '../../../src/programs/cmd/bench-connect.ts';
+import { LeaseGrantRequest } from '../../../src/rpc/wire/index.ts';
+import { describeExit, MemberProcess, skipUnless, sleep } from '../../support/harness/index.ts';
+import { type MemoryGroup, makeMemoryGroup } from '../../support/harness/memory-group.ts';
+import { floodAnonymously } from './anonymous.ts';
+import type { FloodOptions, FloodResult } from './flood.ts';
 import {
   LARGE_KEYS,
   LEASE_ID,
@@ -33,8 +33,8 @@ import {
   SMALL_KEYS,
   smallKey,
   txn,
-} from './large-requests.js';
-import { PoliteClient } from './polite-client.js';
+} from './large-requests.ts';
+import { PoliteClient } from './polite-client.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -106,7 +106,7 @@ async function flood(member: MemberProcess): Promise<string[]> {
     only: flags.only,
     oldRevision,
   };
-  const worker = new Worker(new URL('./flood.js', import.meta.url), { workerData });
+  const worker = new Worker(new URL('./flood.ts', import.meta.url), { workerData });
   let result: FloodResult | undefined;
   void once(worker, 'message').then(([message]) => (result = message));
   const isOver = (): boolean => result !== undefined || !member.isRunning;

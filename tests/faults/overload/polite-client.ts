@@ -1,6 +1,6 @@
 /** A client that asks for little: it puts and reads one small key at a time, watches that key, and renews a short lease. */
 
-import { encodeUtf8 } from '../../../src/base/stdx/index.js';
+import { encodeUtf8 } from '../../../src/base/stdx/index.ts';
 import {
   call,
   callUnary,
@@ -9,7 +9,7 @@ import {
   type LoadStream,
   PUT,
   RANGE,
-} from '../../../src/clients/bench/index.js';
+} from '../../../src/clients/bench/index.ts';
 import {
   LeaseGrantRequest,
   LeaseGrantResponse,
@@ -18,8 +18,8 @@ import {
   WatchCreateRequest,
   WatchRequest,
   WatchResponse,
-} from '../../../src/rpc/wire/index.js';
-import { eventually, sleep } from '../../support/harness/index.js';
+} from '../../../src/rpc/wire/index.ts';
+import { eventually, sleep } from '../../support/harness/index.ts';
 
 const KEY = encodeUtf8('polite');
 const PAUSE_MS = 10;

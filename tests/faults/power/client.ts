@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { crc32 } from 'node:zlib';
-import { sleep, WAIT_TIMEOUT_MS } from '../../support/harness/wait.js';
-import { History, type State } from './history.js';
+import { sleep, WAIT_TIMEOUT_MS } from '../../support/harness/wait.ts';
+import { History, type State } from './history.ts';
 
 /** No lease expires during a run. */
 const TTL_SECONDS = 86_400;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { History } from './history.js';
-import { now } from './machine/disks.js';
+import { History } from './history.ts';
+import { now } from './machine/disks.ts';
 
 /** A time that differs from those before and after it, however coarse the clock is. */
 function instant(): number {

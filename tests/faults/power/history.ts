@@ -1,5 +1,5 @@
 /** What the store may hold after a cut at any time, given what one client has sent and what was acknowledged. */
-import { now } from './machine/disks.js';
+import { now } from './machine/disks.ts';
 
 export interface State {
   revision: number;

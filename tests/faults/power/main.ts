@@ -2,10 +2,10 @@
 import { mkdtempSync, rmdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { machineObstacle } from './machine/obstacle.js';
-import { obstacleOf, readPlans, replayLineOf, USAGE } from './plans.js';
-import type { Plan } from './trial.js';
-import { WorkerProcess } from './worker-process.js';
+import { machineObstacle } from './machine/obstacle.ts';
+import { obstacleOf, readPlans, replayLineOf, USAGE } from './plans.ts';
+import type { Plan } from './trial.ts';
+import { WorkerProcess } from './worker-process.ts';
 
 const COLUMNS = ['possible', 'clean', 'second', 'recovered', 'failed'] as const;
 

@@ -1,12 +1,12 @@
 /** Turns the command line into trials. */
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
-import { findServer } from '../../support/harness/programs.js';
-import { CONTROLS, type Control } from './controls.js';
-import { FILE_SYSTEMS } from './machine/file-systems.js';
-import { fileSystemObstacle } from './machine/obstacle.js';
-import { OPERATIONS } from './operations/index.js';
-import type { Plan } from './trial.js';
+import { findServer } from '../../support/harness/programs.ts';
+import { CONTROLS, type Control } from './controls.ts';
+import { FILE_SYSTEMS } from './machine/file-systems.ts';
+import { fileSystemObstacle } from './machine/obstacle.ts';
+import { OPERATIONS } from './operations/index.ts';
+import type { Plan } from './trial.ts';
 
 const OPTIONS = {
   seed: { type: 'string' },

@@ -2,12 +2,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
-import { loadServerConfig } from '../../../src/host/config/server-config.js';
-import { Server } from '../../../src/host/embed/server.js';
-import { runCtl } from '../../../src/programs/ctl/run-ctl.js';
-import { Terminal } from '../../../src/programs/ctl/terminal.js';
-import { runUtl } from '../../../src/programs/utl/run-utl.js';
-import { findServer, type Program, versionOf } from '../../support/harness/programs.js';
+import { loadServerConfig } from '../../../src/host/config/server-config.ts';
+import { Server } from '../../../src/host/embed/server.ts';
+import { runCtl } from '../../../src/programs/ctl/run-ctl.ts';
+import { Terminal } from '../../../src/programs/ctl/terminal.ts';
+import { runUtl } from '../../../src/programs/utl/run-utl.ts';
+import { findServer, type Program, versionOf } from '../../support/harness/programs.ts';
 
 let etcdVersion: string | undefined;
 

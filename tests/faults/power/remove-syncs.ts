@@ -1,7 +1,7 @@
 /** Takes syncs out of `node:fs` for the controls. It must be loaded before the product, which keeps references to these functions. */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import type { Control } from './controls.js';
+import type { Control } from './controls.ts';
 
 let removed: Control | undefined;
 

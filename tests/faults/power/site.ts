@@ -1,12 +1,12 @@
 /** The members of one operation, with their folders, ports and client. The ports are in a network namespace of their own. */
-import type { Prng } from '../../../src/base/stdx/index.js';
-import type { Program } from '../../support/harness/programs.js';
-import { eventually, WAIT_TIMEOUT_MS } from '../../support/harness/wait.js';
-import { Client } from './client.js';
-import { now } from './machine/disks.js';
-import type { Machine } from './machine/machine.js';
-import type { Operation } from './operations/operation.js';
-import { catchUpFlagOf, embedMember, type Member, spawnMember } from './programs.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import type { Program } from '../../support/harness/programs.ts';
+import { eventually, WAIT_TIMEOUT_MS } from '../../support/harness/wait.ts';
+import { Client } from './client.ts';
+import { now } from './machine/disks.ts';
+import type { Machine } from './machine/machine.ts';
+import type { Operation } from './operations/operation.ts';
+import { catchUpFlagOf, embedMember, type Member, spawnMember } from './programs.ts';
 
 export const clientUrl = (member: number): string => `http://127.0.0.1:${21000 + member}`;
 const peerUrl = (member: number): string => `http://127.0.0.1:${21100 + member}`;

@@ -1,7 +1,7 @@
 /** A program that watches and reads through one member, with `quoin/client`. Neither may ever see the revision go back. */
 import assert from 'node:assert/strict';
-import { connect } from '../../../src/programs/exports/client.js';
-import { eventually, sleep } from '../../support/harness/wait.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { eventually, sleep } from '../../support/harness/wait.ts';
 
 const READ_INTERVAL_MS = 10;
 

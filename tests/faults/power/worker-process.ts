@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { ISOLATED } from './machine/obstacle.js';
-import type { Plan, Progress } from './trial.js';
+import { ISOLATED } from './machine/obstacle.ts';
+import type { Plan, Progress } from './trial.ts';
 
 /** Longer than any wait of the worker, so that only a hang reaches it. */
 const SILENCE_MS_MAX = 10 * 60_000;
@@ -50,7 +50,7 @@ export class WorkerProcess {
   }
 
   #spawn(): ChildProcess {
-    const [hooks, program] = ['remove-syncs.js', 'worker.js'].map((name) => join(import.meta.dirname, name));
+    const [hooks, program] = ['remove-syncs.ts', 'worker.ts'].map((name) => join(import.meta.dirname, name));
     const child = spawn(
       'setpriv',
       [...ISOLATED, process.execPath, '--import', hooks!, program!, this.#folder],

@@ -1,7 +1,7 @@
 /** Runs the trials that main.ts sends, as the first process of new namespaces. Any error outside a recovery ends it. */
 import { execFileSync } from 'node:child_process';
-import { Machine } from './machine/machine.js';
-import { type Plan, Trial } from './trial.js';
+import { Machine } from './machine/machine.ts';
+import { type Plan, Trial } from './trial.ts';
 
 // Each run of a tool leaves listeners, since it expects the process to end.
 for (const emitter of [process, process.stderr]) emitter.setMaxListeners(0);

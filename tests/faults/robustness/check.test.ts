@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { checkRound, compareKeys, replay } from './check.js';
-import type { Write } from './writer.js';
+import { checkRound, compareKeys, replay } from './check.ts';
+import type { Write } from './writer.ts';
 
 const put = (key: string, value: string, acknowledged?: number): Write => ({
   changes: [{ key, value }],

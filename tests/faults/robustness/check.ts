@@ -1,6 +1,6 @@
 /** Invariants after a crash: compares the history of the store with the writers' records. */
-import type { Revision } from './history.js';
-import type { Change, Write } from './writer.js';
+import type { Revision } from './history.ts';
+import type { Change, Write } from './writer.ts';
 
 /**
  * Checks the revisions since the last check against all calls since then.

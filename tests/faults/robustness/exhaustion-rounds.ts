@@ -2,11 +2,11 @@
  * Rounds of a member that runs out of something under load. It takes all writes as if nothing were, or refuses them as etcd
  * does, or ends with a line that names the cause; afterwards it starts again, and nothing that it acknowledged is lost.
  */
-import { Prng } from '../../../src/base/stdx/index.js';
-import { encode, MemberProcess, RawClient, removeDir, sleep } from '../../support/harness/index.js';
-import { Ledger } from './ledger.js';
-import { type Resource, SCARCITIES, type Scarcity } from './scarcity.js';
-import { Writer } from './writer.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { encode, MemberProcess, RawClient, removeDir, sleep } from '../../support/harness/index.ts';
+import { Ledger } from './ledger.ts';
+import { type Resource, SCARCITIES, type Scarcity } from './scarcity.ts';
+import { Writer } from './writer.ts';
 
 export interface ExhaustionOptions {
   readonly resource: Resource;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { runCommand, skipUnless, skipWithoutServer } from '../../support/harness/index.js';
-import { whyNot } from './scarcity.js';
+import { runCommand, skipUnless, skipWithoutServer } from '../../support/harness/index.ts';
+import { whyNot } from './scarcity.ts';
 
 /** A few rounds on every run; `npm run test:long -- exhaustion --resource NAME --rounds 100` for the full proof. */
 const ROUNDS = 1;
-const script = fileURLToPath(new URL('./exhaustion.js', import.meta.url));
+const script = fileURLToPath(new URL('./exhaustion.ts', import.meta.url));
 
 for (const resource of ['descriptors', 'threads', 'disk', 'memory'] as const) {
   const problem = whyNot(resource);

@@ -1,12 +1,12 @@
 /**
  * A member that runs out of something, round after round. Exit code 0: all promises held; 1: faults.
  *
- *   node dist/tests/faults/robustness/exhaustion.js --resource descriptors|threads|disk|memory [--rounds 100] [--seed N]
+ *   node tests/faults/robustness/exhaustion.ts --resource descriptors|threads|disk|memory [--rounds 100] [--seed N]
  */
 import { spawnSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
-import { exhaustionRounds } from './exhaustion-rounds.js';
-import { type Resource, SCARCITIES } from './scarcity.js';
+import { exhaustionRounds } from './exhaustion-rounds.ts';
+import { type Resource, SCARCITIES } from './scarcity.ts';
 
 const { values } = parseArgs({
   options: {

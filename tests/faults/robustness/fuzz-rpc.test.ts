@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { skipWithoutServer } from '../../support/harness/index.js';
-import { feedBodies } from './rpc-bodies.js';
+import { skipWithoutServer } from '../../support/harness/index.ts';
+import { feedBodies } from './rpc-bodies.ts';
 
 /** Some on every run; `npm run test:long -- fuzz:rpc` for the full proof. */
 const COUNT = Number(process.env['QUOIN_RPC_BODIES'] ?? '200');

@@ -1,6 +1,6 @@
 /** Feeds every RPC random and cut-off bodies: `npm run test:long -- fuzz:rpc [--count 10000] [--seed N] [--only WORD] [--proxy]`. */
 import { parseArgs } from 'node:util';
-import { feedBodies } from './rpc-bodies.js';
+import { feedBodies } from './rpc-bodies.ts';
 
 const { values } = parseArgs({
   options: {

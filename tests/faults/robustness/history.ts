@@ -1,6 +1,6 @@
 /** The whole history of a store, read through a watch, and kept over crashes to be compared with what comes later. */
-import { decode, encode, eventually, type Message, type RawClient } from '../../support/harness/index.js';
-import type { Change } from './writer.js';
+import { decode, encode, eventually, type Message, type RawClient } from '../../support/harness/index.ts';
+import type { Change } from './writer.ts';
 
 /** Everything that one revision changed, in order. */
 export interface Revision {

@@ -3,8 +3,8 @@
  * alive, all must be gone with their keys some time after.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LoadConnection } from '../../../src/clients/bench/index.js';
-import { connectForLoad } from '../../../src/programs/cmd/bench-connect.js';
+import type { LoadConnection } from '../../../src/clients/bench/index.ts';
+import { connectForLoad } from '../../../src/programs/cmd/bench-connect.ts';
 import {
   LeaseGrantRequest,
   LeaseKeepAliveRequest,
@@ -13,7 +13,7 @@ import {
   PutRequest,
   RangeRequest,
   RangeResponse,
-} from '../../../src/rpc/wire/index.js';
+} from '../../../src/rpc/wire/index.ts';
 
 export interface LeaseLoadOptions {
   /** `host:port`, separated by commas. */

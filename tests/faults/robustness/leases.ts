@@ -1,12 +1,12 @@
 /**
  * Command line of the lease load. Exit code 0: no lease lapsed and all went in the end; 1: faults; 3: a program is missing.
  *
- *   node dist/tests/faults/robustness/leases.js [--leases 50000] [--ttl 20] [--hold 60] [--members 1] [--kill-leader]
+ *   node tests/faults/robustness/leases.ts [--leases 50000] [--ttl 20] [--hold 60] [--members 1] [--kill-leader]
  *        [--connections 8] [--program quoin|etcd]
  */
 import { parseArgs } from 'node:util';
-import { ClusterProcess, findServer, type Program, sleep, versionOf } from '../../support/harness/index.js';
-import { leaseLoad } from './lease-load.js';
+import { ClusterProcess, findServer, type Program, sleep, versionOf } from '../../support/harness/index.ts';
+import { leaseLoad } from './lease-load.ts';
 
 const { values } = parseArgs({
   options: {

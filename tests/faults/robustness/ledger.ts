@@ -2,10 +2,10 @@
  * The content that a store must have, learned piece by piece: after each piece the history has to agree with the
  * writers' answers.
  */
-import type { RawClient } from '../../support/harness/index.js';
-import { checkRound, compareKeys, replay } from './check.js';
-import { currentRevision, type Revision, readAll, readHistory } from './history.js';
-import type { Write, Writer } from './writer.js';
+import type { RawClient } from '../../support/harness/index.ts';
+import { checkRound, compareKeys, replay } from './check.ts';
+import { currentRevision, type Revision, readAll, readHistory } from './history.ts';
+import type { Write, Writer } from './writer.ts';
 
 export interface LedgerCheck {
   /** Since the last check. */

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { REPOSITORY_ROOT } from '../../support/harness/index.js';
+import { REPOSITORY_ROOT } from '../../support/harness/index.ts';
 
 export const LAST_RELEASE = { name: '0.10', commit: '0cb7047' };
 

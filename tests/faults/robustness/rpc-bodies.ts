@@ -3,16 +3,16 @@
  * one is answered somehow, the member goes on, and another client notices nothing.
  */
 
-import { encodeUtf8, equalBytes, MalformedError, Prng } from '../../../src/base/stdx/index.js';
+import { encodeUtf8, equalBytes, MalformedError, Prng } from '../../../src/base/stdx/index.ts';
 import {
   callUnary,
   encodePut,
   type LoadConnection,
   PUT_PATH,
   parseEndpoint,
-} from '../../../src/clients/bench/index.js';
-import { connectForLoad } from '../../../src/programs/cmd/bench-connect.js';
-import { Status } from '../../../src/rpc/transport/index.js';
+} from '../../../src/clients/bench/index.ts';
+import { connectForLoad } from '../../../src/programs/cmd/bench-connect.ts';
+import { Status } from '../../../src/rpc/transport/index.ts';
 import {
   type MessageType,
   PutResponse,
@@ -20,10 +20,10 @@ import {
   RangeResponse,
   RPC_METHODS,
   type RpcMethod,
-} from '../../../src/rpc/wire/index.js';
-import { ProxyProcess } from '../../features/proxy/proxy-process.js';
-import { damage, randomRecord } from '../../support/harness/clients/random-record.js';
-import { MemberProcess, removeDir, sleep, WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
+} from '../../../src/rpc/wire/index.ts';
+import { ProxyProcess } from '../../features/proxy/proxy-process.ts';
+import { damage, randomRecord } from '../../support/harness/clients/random-record.ts';
+import { MemberProcess, removeDir, sleep, WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
 
 export interface BodiesOptions {
   /** Bodies for each RPC. */

@@ -12,10 +12,10 @@ import {
 } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
-import type { Prng } from '../../../src/base/stdx/index.js';
-import { AuthUserAddRequest, AuthUserChangePasswordRequest } from '../../../src/rpc/wire/index.js';
-import { encode, type MemberProcess, RawClient, runCommand, tempDir } from '../../support/harness/index.js';
-import { makeMemoryGroup } from '../../support/harness/memory-group.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import { AuthUserAddRequest, AuthUserChangePasswordRequest } from '../../../src/rpc/wire/index.ts';
+import { encode, type MemberProcess, RawClient, runCommand, tempDir } from '../../support/harness/index.ts';
+import { makeMemoryGroup } from '../../support/harness/memory-group.ts';
 
 export interface Scarcity {
   readonly flags: readonly string[];

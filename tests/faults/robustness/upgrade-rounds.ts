@@ -4,19 +4,19 @@
  * What was acknowledged must be in the history, once, with the members' hashes equal.
  */
 import assert from 'node:assert/strict';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { conditionOf } from '../../features/e2e/autopilot-support.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { conditionOf } from '../../features/e2e/autopilot-support.ts';
 import {
   ClusterProcess,
   eventually,
   type MemberProcess,
   RawClient,
   sleep,
-} from '../../support/harness/index.js';
-import { currentRevision } from './history.js';
-import { Ledger } from './ledger.js';
-import { useEveryService } from './upgrade-services.js';
-import { Writer } from './writer.js';
+} from '../../support/harness/index.ts';
+import { currentRevision } from './history.ts';
+import { Ledger } from './ledger.ts';
+import { useEveryService } from './upgrade-services.ts';
+import { Writer } from './writer.ts';
 
 export interface UpgradeOptions {
   /** Executables of the two versions; the cluster begins with the first, and ends with the second. */

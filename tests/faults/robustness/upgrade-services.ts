@@ -8,7 +8,7 @@ import {
   type Message,
   RawClient,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const LEASE_SECONDS = 60;
 

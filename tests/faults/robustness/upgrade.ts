@@ -8,9 +8,9 @@
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findInPath, findServer } from '../../support/harness/index.js';
-import { releasedProgram } from './released-program.js';
-import { upgradeRounds } from './upgrade-rounds.js';
+import { findInPath, findServer } from '../../support/harness/index.ts';
+import { releasedProgram } from './released-program.ts';
+import { upgradeRounds } from './upgrade-rounds.ts';
 
 const { values } = parseArgs({
   options: {

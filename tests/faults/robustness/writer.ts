@@ -5,8 +5,8 @@
  * A key belongs to one writer, and a writer has one call open, so what the store may hold after a crash is known exactly:
  * everything acknowledged, and of each writer's last call either all or nothing.
  */
-import { Prng } from '../../../src/base/stdx/index.js';
-import { decode, encode, type Message, type RawClient } from '../../support/harness/index.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { decode, encode, type Message, type RawClient } from '../../support/harness/index.ts';
 
 /** One change of one key. `value` undefined: a deletion. */
 export interface Change {

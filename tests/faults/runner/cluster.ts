@@ -1,5 +1,5 @@
 /** A cluster whose members can be replaced, and whose links can be cut. */
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   eventually,
@@ -7,9 +7,9 @@ import {
   type Program,
   removeDir,
   TestAuthority,
-} from '../../support/harness/index.js';
-import { PeerRelays } from './peer-relays.js';
-import { checkLogs } from './verdict.js';
+} from '../../support/harness/index.ts';
+import { PeerRelays } from './peer-relays.ts';
+import { checkLogs } from './verdict.ts';
 
 const READY_TIMEOUT_MS = 60_000;
 

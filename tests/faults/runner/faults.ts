@@ -1,11 +1,11 @@
 /** The faults of members and of the links between them. Each is undone when it resolves, and says what it did. */
 import assert from 'node:assert/strict';
-import type { Prng } from '../../../src/base/stdx/index.js';
-import { type MemberProcess, sleep } from '../../support/harness/index.js';
-import type { FaultCluster } from './cluster.js';
-import type { Load } from './load.js';
-import type { Fault } from './runner.js';
-import { slowDisk } from './slow-disk.js';
+import type { Prng } from '../../../src/base/stdx/index.ts';
+import { type MemberProcess, sleep } from '../../support/harness/index.ts';
+import type { FaultCluster } from './cluster.ts';
+import type { Load } from './load.ts';
+import type { Fault } from './runner.ts';
+import { slowDisk } from './slow-disk.ts';
 
 export interface Scene {
   readonly cluster: FaultCluster;

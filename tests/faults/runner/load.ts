@@ -3,23 +3,23 @@
  * all keys, the observer, gives the order of all changes.
  */
 import assert from 'node:assert/strict';
-import { encodeUtf8, Prng } from '../../../src/base/stdx/index.js';
-import { Status } from '../../../src/rpc/transport/index.js';
-import { CompactionRequest, type TxnRequest } from '../../../src/rpc/wire/index.js';
-import { comparable } from '../../../src/simulation/sim/check/comparable-response.js';
-import type { KvRequest } from '../../../src/simulation/sim/check/model.js';
-import type { Outcome } from '../../../src/simulation/sim/check/record.js';
-import { RequestGenerator } from '../../../src/simulation/sim/workload/generate.js';
-import { bytesOf, KV_METHODS } from '../../../src/simulation/sim/workload/kv-call.js';
-import { Session } from '../../../src/simulation/sim/workload/session.js';
+import { encodeUtf8, Prng } from '../../../src/base/stdx/index.ts';
+import { Status } from '../../../src/rpc/transport/index.ts';
+import { CompactionRequest, type TxnRequest } from '../../../src/rpc/wire/index.ts';
+import { comparable } from '../../../src/simulation/sim/check/comparable-response.ts';
+import type { KvRequest } from '../../../src/simulation/sim/check/model.ts';
+import type { Outcome } from '../../../src/simulation/sim/check/record.ts';
+import { RequestGenerator } from '../../../src/simulation/sim/workload/generate.ts';
+import { bytesOf, KV_METHODS } from '../../../src/simulation/sim/workload/kv-call.ts';
+import { Session } from '../../../src/simulation/sim/workload/session.ts';
 import {
   eventually,
   type Program,
   RawClient,
   sleep,
   type UnaryResponse,
-} from '../../support/harness/index.js';
-import { everythingFrom, Watcher, type WatcherParts, type WatchOptions } from './watcher.js';
+} from '../../support/harness/index.ts';
+import { everythingFrom, Watcher, type WatcherParts, type WatchOptions } from './watcher.ts';
 
 export interface Member {
   readonly name: string;

@@ -1,16 +1,16 @@
-/** `node dist/tests/faults/runner/main.js PRESET [FLAG...]`. Exits with 0 if all held, 1 after a problem, 3 if a server is missing. */
+/** `node tests/faults/runner/main.ts PRESET [FLAG...]`. Exits with 0 if all held, 1 after a problem, 3 if a server is missing. */
 import { type ParseArgsConfig, parseArgs } from 'node:util';
-import { findServer, type Program } from '../../support/harness/index.js';
-import type { Flags, Preset } from './preset.js';
+import { findServer, type Program } from '../../support/harness/index.ts';
+import type { Flags, Preset } from './preset.ts';
 
 const PRESETS: Record<string, () => Promise<Preset>> = {
-  kill9: async () => (await import('./presets/kill9.js')).kill9,
-  chaos: async () => (await import('./presets/chaos.js')).chaos,
-  damage: async () => (await import('./presets/damage.js')).damage,
-  soak: async () => (await import('./presets/soak.js')).soak,
-  'backup:chaos': async () => (await import('./presets/backup.js')).backup,
-  'client:chaos': async () => (await import('./presets/client.js')).client,
-  'proxy:chaos': async () => (await import('./presets/proxy.js')).proxy,
+  kill9: async () => (await import('./presets/kill9.ts')).kill9,
+  chaos: async () => (await import('./presets/chaos.ts')).chaos,
+  damage: async () => (await import('./presets/damage.ts')).damage,
+  soak: async () => (await import('./presets/soak.ts')).soak,
+  'backup:chaos': async () => (await import('./presets/backup.ts')).backup,
+  'client:chaos': async () => (await import('./presets/client.ts')).client,
+  'proxy:chaos': async () => (await import('./presets/proxy.ts')).proxy,
 };
 
 // Exit handlers end the members and remove the network namespaces.

@@ -5,7 +5,7 @@
  * Who has dialled is read from `X-PeerURLs`, which comes with all of raft's messages in etcd's protocol. So it takes plain
  * text, and questions without that header (versions, probes, leases) are not cut; `tests/faults/netns` cuts everything.
  */
-import { freePort, type MemberProcess, TcpRelay, type Valves } from '../../support/harness/index.js';
+import { freePort, type MemberProcess, TcpRelay, type Valves } from '../../support/harness/index.ts';
 
 const CALLER = /\r\nx-peerurls: http:\/\/127\.0\.0\.1:(\d+)\r\n/i;
 /** Enough for that header, should it come in two pieces. */

@@ -1,5 +1,5 @@
 /** A preset is an npm script: its flags, its faults, and the checks that it adds to the runner's. */
-import type { RunResult } from './runner.js';
+import type { RunResult } from './runner.ts';
 
 export type Flags = Record<string, number | string | boolean | string[]>;
 

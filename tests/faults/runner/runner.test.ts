@@ -7,9 +7,9 @@ import {
   removeDir,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
-import { Load } from './load.js';
-import { runFaults } from './runner.js';
+} from '../../support/harness/index.ts';
+import { Load } from './load.ts';
+import { runFaults } from './runner.ts';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);

@@ -1,11 +1,11 @@
 /** The fault runner: one fault in each round under the load, and then the simulator's checker on the whole history. */
 import assert from 'node:assert/strict';
-import { HashKVRequest, HashKVResponse } from '../../../src/rpc/wire/index.js';
-import { comparable } from '../../../src/simulation/sim/check/comparable-response.js';
-import { Truth } from '../../../src/simulation/sim/check/truth.js';
-import { eventually, RawClient, sleep } from '../../support/harness/index.js';
-import type { Load, Member } from './load.js';
-import { checkHashes, checkHistory } from './verdict.js';
+import { HashKVRequest, HashKVResponse } from '../../../src/rpc/wire/index.ts';
+import { comparable } from '../../../src/simulation/sim/check/comparable-response.ts';
+import { Truth } from '../../../src/simulation/sim/check/truth.ts';
+import { eventually, RawClient, sleep } from '../../support/harness/index.ts';
+import type { Load, Member } from './load.ts';
+import { checkHashes, checkHistory } from './verdict.ts';
 
 /** Causes a fault and undoes it. May resolve with what it did, for the round's line. */
 export type Fault = () => Promise<unknown>;

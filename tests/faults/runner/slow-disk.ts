@@ -5,7 +5,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sleep } from '../../support/harness/index.js';
+import { sleep } from '../../support/harness/index.ts';
 
 const V1 = '/sys/fs/cgroup/blkio';
 const V2_ROOTS = ['/sys/fs/cgroup', '/sys/fs/cgroup/unified'];

@@ -1,7 +1,7 @@
 /** The checker on right and wrong histories that are made by hand. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeUtf8 } from '../../../src/base/stdx/index.js';
+import { encodeUtf8 } from '../../../src/base/stdx/index.ts';
 import {
   Compare,
   CompareTarget,
@@ -16,15 +16,15 @@ import {
   type ResponseHeader,
   TxnRequest,
   TxnResponse,
-} from '../../../src/rpc/wire/index.js';
-import { execute, type KvRequest } from '../../../src/simulation/sim/check/model.js';
-import type { Operation, WatchRecord } from '../../../src/simulation/sim/check/record.js';
-import { Truth } from '../../../src/simulation/sim/check/truth.js';
-import { Session } from '../../../src/simulation/sim/workload/session.js';
-import { freePort } from '../../support/harness/index.js';
-import { agreesInEtcd } from './load.js';
-import { checkFailovers } from './presets/chaos.js';
-import { checkHashes, checkHistory, checkLogs, type History } from './verdict.js';
+} from '../../../src/rpc/wire/index.ts';
+import { execute, type KvRequest } from '../../../src/simulation/sim/check/model.ts';
+import type { Operation, WatchRecord } from '../../../src/simulation/sim/check/record.ts';
+import { Truth } from '../../../src/simulation/sim/check/truth.ts';
+import { Session } from '../../../src/simulation/sim/workload/session.ts';
+import { freePort } from '../../support/harness/index.ts';
+import { agreesInEtcd } from './load.ts';
+import { checkFailovers } from './presets/chaos.ts';
+import { checkHashes, checkHistory, checkLogs, type History } from './verdict.ts';
 
 const ALL = new Uint8Array([0]);
 

@@ -3,15 +3,15 @@
  * nothing done twice, and etcd's guarantees for watches.
  */
 
-import { decodeLatin1 } from '../../../src/base/stdx/index.js';
-import { OperationCheck } from '../../../src/simulation/sim/check/check-operations.js';
-import { checkWatch } from '../../../src/simulation/sim/check/check-watch.js';
-import type { ModelEvent } from '../../../src/simulation/sim/check/model.js';
-import type { Operation, WatchRecord } from '../../../src/simulation/sim/check/record.js';
-import { Truth } from '../../../src/simulation/sim/check/truth.js';
-import { RawClient } from '../../support/harness/index.js';
-import { readHistory } from '../robustness/history.js';
-import type { Member } from './load.js';
+import { decodeLatin1 } from '../../../src/base/stdx/index.ts';
+import { OperationCheck } from '../../../src/simulation/sim/check/check-operations.ts';
+import { checkWatch } from '../../../src/simulation/sim/check/check-watch.ts';
+import type { ModelEvent } from '../../../src/simulation/sim/check/model.ts';
+import type { Operation, WatchRecord } from '../../../src/simulation/sim/check/record.ts';
+import { Truth } from '../../../src/simulation/sim/check/truth.ts';
+import { RawClient } from '../../support/harness/index.ts';
+import { readHistory } from '../robustness/history.ts';
+import type { Member } from './load.ts';
 
 export interface History {
   readonly operations: readonly Operation[];

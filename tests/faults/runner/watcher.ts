@@ -9,10 +9,10 @@ import {
   WatchProgressRequest,
   WatchRequest,
   WatchResponse,
-} from '../../../src/rpc/wire/index.js';
-import type { WatchRecord } from '../../../src/simulation/sim/check/record.js';
-import type { Session } from '../../../src/simulation/sim/workload/session.js';
-import { RawClient, type RawStream, sleep } from '../../support/harness/index.js';
+} from '../../../src/rpc/wire/index.ts';
+import type { WatchRecord } from '../../../src/simulation/sim/check/record.ts';
+import type { Session } from '../../../src/simulation/sim/workload/session.ts';
+import { RawClient, type RawStream, sleep } from '../../support/harness/index.ts';
 
 const RECONNECT_MS = 50;
 /** Messages of one stream after which a watcher that moves goes to another member. */

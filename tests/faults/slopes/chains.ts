@@ -1,7 +1,7 @@
 /** Certificates with chains, and a client that shows them at the least cost. */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { connect, createSecureContext, type SecureContext } from 'node:tls';
-import { TestAuthority, type TlsAccess, WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
+import { TestAuthority, type TlsAccess, WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
 
 const YEAR_MS = 365 * 86_400_000;
 

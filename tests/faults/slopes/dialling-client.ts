@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 const [checkout, endpoint, caFile, certFile, keyFile] = process.argv.slice(2);
-const { connect }: typeof import('../../../src/programs/exports/client.js') = await import(
+const { connect }: typeof import('../../../src/programs/exports/client.ts') = await import(
   pathToFileURL(join(checkout, 'dist/package/client.js')).href
 );
 

@@ -1,6 +1,6 @@
-import { eventually, WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
-import type { Reading, Subject } from './reading.js';
-import type { Setup, Site } from './site.js';
+import { eventually, WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
+import type { Reading, Subject } from './reading.ts';
+import type { Setup, Site } from './site.ts';
 
 /** Causes one event, and rejects unless it has happened. Each call gets a new number. */
 export type Event = (serial: number) => Promise<unknown>;

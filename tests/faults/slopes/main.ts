@@ -2,18 +2,18 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { shellWord } from '../../../src/base/stdx/index.js';
-import { eventually, REPOSITORY_ROOT } from '../../support/harness/index.js';
-import { type Kind, repeat } from './kind.js';
-import { CLUSTER_KINDS } from './kinds/cluster.js';
-import { FEATURE_KINDS } from './kinds/features.js';
-import { REQUEST_KINDS } from './kinds/requests.js';
-import { TLS_KINDS } from './kinds/tls.js';
-import { MEASURES, probeObstacle, type Reading, takeReading } from './reading.js';
-import { HEADING, reportOf } from './report.js';
-import { runRounds, TOLERANCES } from './rounds.js';
-import { Site } from './site.js';
-import { serveConnections } from './tutorial.js';
+import { shellWord } from '../../../src/base/stdx/index.ts';
+import { eventually, REPOSITORY_ROOT } from '../../support/harness/index.ts';
+import { type Kind, repeat } from './kind.ts';
+import { CLUSTER_KINDS } from './kinds/cluster.ts';
+import { FEATURE_KINDS } from './kinds/features.ts';
+import { REQUEST_KINDS } from './kinds/requests.ts';
+import { TLS_KINDS } from './kinds/tls.ts';
+import { MEASURES, probeObstacle, type Reading, takeReading } from './reading.ts';
+import { HEADING, reportOf } from './report.ts';
+import { runRounds, TOLERANCES } from './rounds.ts';
+import { Site } from './site.ts';
+import { serveConnections } from './tutorial.ts';
 
 /** The short form has no time to wait for the compiler and the caches, so it tolerates this many times the growth in bytes. */
 const SHORT_FACTOR = 4;

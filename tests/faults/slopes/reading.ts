@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { eventually, tempDir } from '../../support/harness/index.js';
+import { eventually, tempDir } from '../../support/harness/index.ts';
 
 export const MEASURES = [
   'heap',
@@ -36,7 +36,7 @@ export function probeObstacle(): string | undefined {
 /** The environment of a process that can be measured. `preloads` are further files of this folder. */
 export function probeEnv(...preloads: string[]): Record<string, string> {
   folder ??= tempDir('readings');
-  const options = ['probe.js', ...preloads].map(
+  const options = ['probe.ts', ...preloads].map(
     (file) => `--require ${JSON.stringify(fileURLToPath(new URL(file, import.meta.url)))}`,
   );
   return { SLOPES_READINGS: folder, NODE_OPTIONS: [process.env['NODE_OPTIONS'] ?? '', ...options].join(' ') };

@@ -1,6 +1,6 @@
 /** The table of what each event leaves. */
-import { MEASURES, type Subject } from './reading.js';
-import type { Outcome } from './rounds.js';
+import { MEASURES, type Subject } from './reading.ts';
+import type { Outcome } from './rounds.ts';
 
 const figure = (value: number): string =>
   `${Math.abs(value) >= 1 ? Math.round(value) : Number(value.toPrecision(1))}`;

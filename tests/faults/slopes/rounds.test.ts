@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MEASURES, type Measure } from './reading.js';
-import { runRounds, TOLERANCES } from './rounds.js';
+import { MEASURES, type Measure } from './reading.ts';
+import { runRounds, TOLERANCES } from './rounds.ts';
 
 /** The second of two processes has these values of one measure. */
 async function judge(valueAt: (round: number) => number, measure: Measure = 'malloc') {

@@ -1,6 +1,6 @@
 /** Repeats one kind of event in rounds, until what the processes hold is level or has risen for too long. */
-import { MEASURES, type Measure, type Reading } from './reading.js';
-import { growingSteps, type Slope, slopeOf } from './slope.js';
+import { MEASURES, type Measure, type Reading } from './reading.ts';
+import { growingSteps, type Slope, slopeOf } from './slope.ts';
 
 const KIB = 1024;
 /** The growth in one round that counts as noise. */

@@ -1,9 +1,9 @@
 /** Members with the probe, and what a kind of event needs beside them. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Client, connect } from '../../../src/programs/exports/client.js';
-import { FakeBucket, TEST_CREDENTIALS } from '../../features/backup/fake-bucket.js';
-import { Collector } from '../../features/diagnostics/collector.js';
+import { type Client, connect } from '../../../src/programs/exports/client.ts';
+import { FakeBucket, TEST_CREDENTIALS } from '../../features/backup/fake-bucket.ts';
+import { Collector } from '../../features/diagnostics/collector.ts';
 import {
   ClusterProcess,
   eventually,
@@ -13,10 +13,10 @@ import {
   parseMetrics,
   removeDir,
   tempDir,
-} from '../../support/harness/index.js';
-import { type Chain, chainFlags, makeChain } from './chains.js';
-import { repeat } from './kind.js';
-import { probeEnv } from './reading.js';
+} from '../../support/harness/index.ts';
+import { type Chain, chainFlags, makeChain } from './chains.ts';
+import { repeat } from './kind.ts';
+import { probeEnv } from './reading.ts';
 
 export const ROOT = { name: 'root', password: 'slopes' };
 

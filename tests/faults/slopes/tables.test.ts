@@ -9,13 +9,13 @@ const GROWTH_BYTES_MAX = 256 * 1024;
 const TABLES = [
   {
     name: 'RevisionAuthors',
-    path: 'store/state-machine/revision-authors.js',
+    path: 'store/state-machine/revision-authors.ts',
     rows: 65_000,
     value: '{ buf: Uint8Array.of(97 + (row % 2)), usernameStart: 0, usernameEnd: 1 }',
   },
   {
     name: 'RevisionTimes',
-    path: 'member/api/inspection/revision-times.js',
+    path: 'member/api/inspection/revision-times.ts',
     rows: 16_000,
     value: '1e12 + row',
   },

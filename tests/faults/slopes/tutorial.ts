@@ -1,9 +1,9 @@
 /** Many TLS connections to a cluster with the settings of deploy/quoin.yml. */
 import assert from 'node:assert/strict';
-import { contextOf, visit } from './chains.js';
-import { repeat } from './kind.js';
-import { takeReading } from './reading.js';
-import { type Setup, Site } from './site.js';
+import { contextOf, visit } from './chains.ts';
+import { repeat } from './kind.ts';
+import { takeReading } from './reading.ts';
+import { type Setup, Site } from './site.ts';
 
 const LEFT_BYTES_MAX = 100;
 const PARTS = 10;

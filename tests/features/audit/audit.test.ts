@@ -17,8 +17,8 @@ import {
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { WebSocket } from 'ws';
-import { connect } from '../../../src/programs/exports/client.js';
-import { postJson } from '../../support/harness/clients/gateway.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { postJson } from '../../support/harness/clients/gateway.ts';
 import {
   eventually,
   findInPath,
@@ -29,10 +29,10 @@ import {
   skipWithoutServer,
   TestAuthority,
   tempDir,
-} from '../../support/harness/index.js';
-import { CONSOLE_FLAG, linkOf } from '../console/browser.js';
-import { run } from '../ctl/doctor/diagnosis.js';
-import { callConsole, type Line, linesOf } from './audit-lines.js';
+} from '../../support/harness/index.ts';
+import { CONSOLE_FLAG, linkOf } from '../console/browser.ts';
+import { run } from '../ctl/doctor/diagnosis.ts';
+import { callConsole, type Line, linesOf } from './audit-lines.ts';
 
 const options = { skip: skipWithoutServer('quoin') };
 const base64 = (text: string): string => Buffer.from(text).toString('base64');

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { WebSocket } from 'ws';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { postJson } from '../../support/harness/clients/gateway.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { postJson } from '../../support/harness/clients/gateway.ts';
 import {
   ClusterProcess,
   eventually,
@@ -14,10 +14,10 @@ import {
   skipWithoutServer,
   sleep,
   tempDir,
-} from '../../support/harness/index.js';
-import { CONSOLE_FLAG, linkOf } from '../console/browser.js';
-import { run } from '../ctl/doctor/diagnosis.js';
-import { callConsole, type Line, linesOf } from './audit-lines.js';
+} from '../../support/harness/index.ts';
+import { CONSOLE_FLAG, linkOf } from '../console/browser.ts';
+import { run } from '../ctl/doctor/diagnosis.ts';
+import { callConsole, type Line, linesOf } from './audit-lines.ts';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
 const ROUNDS = Number(process.env['QUOIN_ROUNDS'] ?? 1);

@@ -4,10 +4,10 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } 
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { isForked, spansOf, summarizeAll } from '../../../src/member/backup/index.js';
-import { unpackReleased } from '../../etcd/compatibility/released-data.js';
-import { eventually, MemberProcess, sleep, tempDir } from '../../support/harness/index.js';
-import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.js';
+import { isForked, spansOf, summarizeAll } from '../../../src/member/backup/index.ts';
+import { unpackReleased } from '../../etcd/compatibility/released-data.ts';
+import { eventually, MemberProcess, sleep, tempDir } from '../../support/harness/index.ts';
+import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.ts';
 import {
   archiveAt,
   archived,
@@ -21,7 +21,7 @@ import {
   restoreFlagsOf,
   succeeds,
   tool,
-} from './support.js';
+} from './support.ts';
 
 Object.assign(process.env, TEST_CREDENTIALS, { AWS_SESSION_TOKEN: '' });
 

@@ -6,10 +6,10 @@ import { createServer as createTlsServer } from 'node:https';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { TestAuthority, tempDir } from '../../support/harness/index.js';
-import { errorOf, FakeTiming, listen, openBucket, openStore, setVariables } from './bucket-support.js';
-import { refusal, TEST_CREDENTIALS } from './fake-bucket.js';
-import { fails } from './support.js';
+import { TestAuthority, tempDir } from '../../support/harness/index.ts';
+import { errorOf, FakeTiming, listen, openBucket, openStore, setVariables } from './bucket-support.ts';
+import { refusal, TEST_CREDENTIALS } from './fake-bucket.ts';
+import { fails } from './support.ts';
 
 const authority = await TestAuthority.make('buckets');
 const { cert, key } = await authority.issue({ hosts: ['s3.invalid', 'sts.invalid'] });

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
-import { REAL_TIMING, type Timing } from '../../../src/host/node/backup/s3-retries.js';
-import { eventually, freePort } from '../../support/harness/index.js';
-import { bucketAndStore, FakeTiming, listen, openStore, setVariables } from './bucket-support.js';
-import { refusal, TEST_CREDENTIALS } from './fake-bucket.js';
-import { fails } from './support.js';
+import { REAL_TIMING, type Timing } from '../../../src/host/node/backup/s3-retries.ts';
+import { eventually, freePort } from '../../support/harness/index.ts';
+import { bucketAndStore, FakeTiming, listen, openStore, setVariables } from './bucket-support.ts';
+import { refusal, TEST_CREDENTIALS } from './fake-bucket.ts';
+import { fails } from './support.ts';
 
 const BODY = Buffer.from('content');
 

@@ -3,11 +3,11 @@ import type { Server } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { type BucketLocation, parseLocation } from '../../../src/host/node/backup/location.js';
-import type { RetryOptions, Timing } from '../../../src/host/node/backup/s3-retries.js';
-import { S3Store } from '../../../src/host/node/backup/s3-store.js';
-import { tempDir } from '../../support/harness/index.js';
-import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.js';
+import { type BucketLocation, parseLocation } from '../../../src/host/node/backup/location.ts';
+import type { RetryOptions, Timing } from '../../../src/host/node/backup/s3-retries.ts';
+import { S3Store } from '../../../src/host/node/backup/s3-store.ts';
+import { tempDir } from '../../support/harness/index.ts';
+import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.ts';
 
 for (const name of Object.keys(process.env)) if (/^AWS_|_proxy$/i.test(name)) delete process.env[name];
 const none = join(tempDir('aws'), 'none');

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
-import { collect } from '../../../src/member/backup/archive.js';
-import { eventually } from '../../support/harness/index.js';
-import { bucketAndStore, errorOf, openBucket, openStore, setVariables } from './bucket-support.js';
-import { type BucketRequest, type FakeBucket, refusal } from './fake-bucket.js';
+import { collect } from '../../../src/member/backup/archive.ts';
+import { eventually } from '../../support/harness/index.ts';
+import { bucketAndStore, errorOf, openBucket, openStore, setVariables } from './bucket-support.ts';
+import { type BucketRequest, type FakeBucket, refusal } from './fake-bucket.ts';
 
 const BODY = Buffer.from('content');
 

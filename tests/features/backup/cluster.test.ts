@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { currentOf, spansOf, summarizeAll } from '../../../src/member/backup/index.js';
+import { currentOf, spansOf, summarizeAll } from '../../../src/member/backup/index.ts';
 import {
   ClusterProcess,
   eventually,
@@ -11,8 +11,8 @@ import {
   MemberProcess,
   sleep,
   tempDir,
-} from '../../support/harness/index.js';
-import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.js';
+} from '../../support/harness/index.ts';
+import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.ts';
 import {
   ALL_KEYS,
   archiveAt,
@@ -28,7 +28,7 @@ import {
   succeeds,
   text,
   tool,
-} from './support.js';
+} from './support.ts';
 
 Object.assign(process.env, TEST_CREDENTIALS, { AWS_SESSION_TOKEN: '' });
 

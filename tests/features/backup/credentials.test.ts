@@ -5,11 +5,11 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
-import type { BackupError } from '../../../src/member/backup/index.js';
-import { type CommandResult, eventually, tempDir } from '../../support/harness/index.js';
-import { FakeTiming, listen, openBucket, openStore, setVariables } from './bucket-support.js';
-import { FakeBucket, refusal } from './fake-bucket.js';
-import { fails } from './support.js';
+import type { BackupError } from '../../../src/member/backup/index.ts';
+import { type CommandResult, eventually, tempDir } from '../../support/harness/index.ts';
+import { FakeTiming, listen, openBucket, openStore, setVariables } from './bucket-support.ts';
+import { FakeBucket, refusal } from './fake-bucket.ts';
+import { fails } from './support.ts';
 
 const bucket = await FakeBucket.open();
 const folder = tempDir('aws');

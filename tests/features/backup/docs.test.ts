@@ -13,9 +13,9 @@ import {
   skipUnless,
   sleep,
   tempDir,
-} from '../../support/harness/index.js';
-import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.js';
-import { bytes, clientOf, FAST_ELECTIONS, logs } from './support.js';
+} from '../../support/harness/index.ts';
+import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.ts';
+import { bytes, clientOf, FAST_ELECTIONS, logs } from './support.ts';
 
 const page = ['backup', 'undo', 'restore', 'standby', 'back-up-etcd', 'archive', 'buckets']
   .map((name) => readFileSync(join(REPOSITORY_ROOT, `docs/guides/${name}.md`), 'utf8'))

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ClusterProcess, eventually, MemberProcess, tempDir } from '../../support/harness/index.js';
-import { archiveAt, archived, backedUp, FAST_ELECTIONS, logs, succeeds } from './support.js';
+import { ClusterProcess, eventually, MemberProcess, tempDir } from '../../support/harness/index.ts';
+import { archiveAt, archived, backedUp, FAST_ELECTIONS, logs, succeeds } from './support.ts';
 
 const get = (member: MemberProcess): Promise<string> =>
   succeeds('quoinctl', [`--endpoints=${member.endpoint}`, 'get', 'key', '--print-value-only']);

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { cpSync, lstatSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { currentOf, pruneTimeline, summarizeAll } from '../../../src/member/backup/index.js';
-import { eventually, httpGet, MemberProcess, tempDir } from '../../support/harness/index.js';
+import { currentOf, pruneTimeline, summarizeAll } from '../../../src/member/backup/index.ts';
+import { eventually, httpGet, MemberProcess, tempDir } from '../../support/harness/index.ts';
 import {
   archiveAt,
   archived,
@@ -15,7 +15,7 @@ import {
   metricOf,
   succeeds,
   tool,
-} from './support.js';
+} from './support.ts';
 
 const newFile = (): string => `--output=${join(tempDir('restored'), 'db')}`;
 

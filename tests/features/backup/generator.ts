@@ -3,24 +3,24 @@
  * counts up the key `count`.
  */
 import { createHash } from 'node:crypto';
-import { ByteWriter } from '../../../src/base/stdx/index.js';
-import { NodeEnvelope } from '../../../src/host/node/backup/envelope.js';
-import { baseName, hashName, TIMELINES } from '../../../src/member/backup/format/names.js';
+import { ByteWriter } from '../../../src/base/stdx/index.ts';
+import { NodeEnvelope } from '../../../src/host/node/backup/envelope.ts';
+import { baseName, hashName, TIMELINES } from '../../../src/member/backup/format/names.ts';
 import {
   Archive,
   Replica,
   type Source,
   type Timeline,
   type Workspace,
-} from '../../../src/member/backup/index.js';
-import { HASHES_PER_BASE } from '../../../src/member/backup/limits.js';
-import { writeParts } from '../../../src/member/backup/write/base-writer.js';
-import { Merger } from '../../../src/member/backup/write/merger.js';
-import { Recorder } from '../../../src/member/backup/write/recorder.js';
-import { SegmentWriter } from '../../../src/member/backup/write/segment-writer.js';
-import { BackupStatus, timingsOf } from '../../../src/member/backup/write/settings.js';
-import { Tail } from '../../../src/member/backup/write/tail.js';
-import { MemoryStore } from './memory-store.js';
+} from '../../../src/member/backup/index.ts';
+import { HASHES_PER_BASE } from '../../../src/member/backup/limits.ts';
+import { writeParts } from '../../../src/member/backup/write/base-writer.ts';
+import { Merger } from '../../../src/member/backup/write/merger.ts';
+import { Recorder } from '../../../src/member/backup/write/recorder.ts';
+import { SegmentWriter } from '../../../src/member/backup/write/segment-writer.ts';
+import { BackupStatus, timingsOf } from '../../../src/member/backup/write/settings.ts';
+import { Tail } from '../../../src/member/backup/write/tail.ts';
+import { MemoryStore } from './memory-store.ts';
 
 const SETTINGS = { intervalMs: 1000, baseIntervalMs: 6 * 3_600_000, retentionMs: 0, verifyIntervalMs: 0 };
 const TIMINGS = timingsOf(SETTINGS);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { NodeWorkspace } from '../../../src/host/node/backup/workspace.js';
+import { NodeWorkspace } from '../../../src/host/node/backup/workspace.ts';
 import {
   archivedHistory,
   choose,
@@ -13,10 +13,10 @@ import {
   summarizeAll,
   type Target,
   verifyTimeline,
-} from '../../../src/member/backup/index.js';
-import { tempDir } from '../../support/harness/index.js';
-import { Generator } from './generator.js';
-import { ALL_KEYS, text } from './support.js';
+} from '../../../src/member/backup/index.ts';
+import { tempDir } from '../../support/harness/index.ts';
+import { Generator } from './generator.ts';
+import { ALL_KEYS, text } from './support.ts';
 
 const START = Date.UTC(2026, 0, 1);
 const YEAR_MS = 365 * 86_400_000;

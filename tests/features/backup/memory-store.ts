@@ -1,5 +1,5 @@
 /** An object store in memory that counts its requests as a bucket would. It copes with a million objects. */
-import { ColdObjectError, type ObjectStore, type StoredObject } from '../../../src/member/backup/index.js';
+import { ColdObjectError, type ObjectStore, type StoredObject } from '../../../src/member/backup/index.ts';
 
 const PAGE_NAMES = 1000;
 

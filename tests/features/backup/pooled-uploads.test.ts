@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
-import { giveBlockBack, takeBlockFor } from '../../../src/base/stdx/index.js';
-import { NodeEnvelope } from '../../../src/host/node/backup/envelope.js';
-import { Archive, type ObjectStore } from '../../../src/member/backup/index.js';
-import { bucketAndStore, listen, openStore, setVariables } from './bucket-support.js';
-import { refusal, TEST_CREDENTIALS } from './fake-bucket.js';
+import { giveBlockBack, takeBlockFor } from '../../../src/base/stdx/index.ts';
+import { NodeEnvelope } from '../../../src/host/node/backup/envelope.ts';
+import { Archive, type ObjectStore } from '../../../src/member/backup/index.ts';
+import { bucketAndStore, listen, openStore, setVariables } from './bucket-support.ts';
+import { refusal, TEST_CREDENTIALS } from './fake-bucket.ts';
 
 const archiveOf = (store: ObjectStore, keys: Buffer[]): Archive =>
   new Archive(store, new NodeEnvelope(keys), () => createHash('sha256'));

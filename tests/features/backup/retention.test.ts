@@ -1,11 +1,11 @@
 /** What retention deletes from a timeline, by the times and ages in the names of its bases. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { collect } from '../../../src/member/backup/archive.js';
-import { baseName, partName } from '../../../src/member/backup/format/names.js';
-import { expire } from '../../../src/member/backup/write/retention.js';
-import { tempDir } from '../../support/harness/index.js';
-import { archiveAt, bytes } from './support.js';
+import { collect } from '../../../src/member/backup/archive.ts';
+import { baseName, partName } from '../../../src/member/backup/format/names.ts';
+import { expire } from '../../../src/member/backup/write/retention.ts';
+import { tempDir } from '../../support/harness/index.ts';
+import { archiveAt, bytes } from './support.ts';
 
 const ID = '20260101T000000Z-00000000';
 const HOUR = 3_600_000;

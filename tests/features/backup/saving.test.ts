@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { ClusterProcess, type MemberProcess, tempDir } from '../../support/harness/index.js';
-import { ProxyProcess } from '../proxy/proxy-process.js';
-import { bytes, clientOf, enableAuth, FAST_ELECTIONS, fails, succeeds } from './support.js';
+import { ClusterProcess, type MemberProcess, tempDir } from '../../support/harness/index.ts';
+import { ProxyProcess } from '../proxy/proxy-process.ts';
+import { bytes, clientOf, enableAuth, FAST_ELECTIONS, fails, succeeds } from './support.ts';
 
 const RESCUE = /snapshot save --consistency=s.*quoinutl export/;
 const newFile = (): string => join(tempDir('snapshot'), 'saved.db');

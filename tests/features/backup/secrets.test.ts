@@ -6,15 +6,15 @@ import { once } from 'node:events';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { NodeEnvelope } from '../../../src/host/node/backup/envelope.js';
-import { withWorkspace } from '../../../src/host/node/backup/workspace.js';
-import { collect } from '../../../src/member/backup/archive.js';
-import { linkAt } from '../../../src/member/backup/format/link.js';
-import { parseBase, parseSegment, segmentName } from '../../../src/member/backup/format/names.js';
-import { Archive, summarizeAll } from '../../../src/member/backup/index.js';
-import { eventually, tempDir } from '../../support/harness/index.js';
-import { Generator } from './generator.js';
-import { archiveAt, archived, backedUp, tool } from './support.js';
+import { NodeEnvelope } from '../../../src/host/node/backup/envelope.ts';
+import { withWorkspace } from '../../../src/host/node/backup/workspace.ts';
+import { collect } from '../../../src/member/backup/archive.ts';
+import { linkAt } from '../../../src/member/backup/format/link.ts';
+import { parseBase, parseSegment, segmentName } from '../../../src/member/backup/format/names.ts';
+import { Archive, summarizeAll } from '../../../src/member/backup/index.ts';
+import { eventually, tempDir } from '../../support/harness/index.ts';
+import { Generator } from './generator.ts';
+import { archiveAt, archived, backedUp, tool } from './support.ts';
 
 const [KEY, OTHER_KEY] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
 
@@ -70,7 +70,7 @@ test("a base's link is in its manifest, and doctor notes only a plain archive", 
 
 /** Keeps lmdb writing, during which `process.exit` can hang. It exits when it has input. */
 const BUSY_TOOL = `
-  const { withWorkspace } = await import(${JSON.stringify(new URL('../../../src/host/node/backup/workspace.js', import.meta.url).href)});
+  const { withWorkspace } = await import(${JSON.stringify(new URL('../../../src/host/node/backup/workspace.ts', import.meta.url).href)});
   await withWorkspace(async (workspace) => {
     const { backend } = await workspace.newBackend();
     let isOver = false;

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { createServer, type RequestListener } from 'node:http';
 import { type TestContext, test } from 'node:test';
-import { S3Network } from '../../../src/host/node/backup/s3-network.js';
-import { sleep } from '../../support/harness/index.js';
-import { listen } from './bucket-support.js';
+import { S3Network } from '../../../src/host/node/backup/s3-network.ts';
+import { sleep } from '../../support/harness/index.ts';
+import { listen } from './bucket-support.ts';
 
 const SILENCE_MS = 500;
 /** Half of what stands for 1 Mbit/s. */

@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { currentOf, summarizeAll } from '../../../src/member/backup/index.js';
+import { currentOf, summarizeAll } from '../../../src/member/backup/index.ts';
 import {
   ClusterProcess,
   MemberProcess,
   REPOSITORY_ROOT,
   runCommand,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 import {
   archiveAt,
   archived,
@@ -22,7 +22,7 @@ import {
   logs,
   restoreFlagsOf,
   succeeds,
-} from './support.js';
+} from './support.ts';
 
 const BILLION = 1_000_000_000;
 const FOREIGN = /is the archive of another cluster/;

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
-import { summarizeAll } from '../../../src/member/backup/index.js';
-import { eventually, httpGet } from '../../support/harness/index.js';
-import { FakeBucket, refusal, TEST_CREDENTIALS } from './fake-bucket.js';
-import { archiveAt, archived, backedUp, logs, metricOf, tool } from './support.js';
+import { summarizeAll } from '../../../src/member/backup/index.ts';
+import { eventually, httpGet } from '../../support/harness/index.ts';
+import { FakeBucket, refusal, TEST_CREDENTIALS } from './fake-bucket.ts';
+import { archiveAt, archived, backedUp, logs, metricOf, tool } from './support.ts';
 
 Object.assign(process.env, TEST_CREDENTIALS, { AWS_SESSION_TOKEN: '' });
 

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { type Rpcs, rangeOfPrefix } from '../../../src/clients/client/index.js';
-import { parseLocation } from '../../../src/host/node/backup/location.js';
-import { openArchive } from '../../../src/host/node/backup/open-archive.js';
-import { connectRpc, type RpcClient } from '../../../src/host/node/client/rpc-client.js';
-import { type Archive, summarizeAll } from '../../../src/member/backup/index.js';
-import type { KeyValue } from '../../../src/rpc/wire/index.js';
+import { type Rpcs, rangeOfPrefix } from '../../../src/clients/client/index.ts';
+import { parseLocation } from '../../../src/host/node/backup/location.ts';
+import { openArchive } from '../../../src/host/node/backup/open-archive.ts';
+import { connectRpc, type RpcClient } from '../../../src/host/node/client/rpc-client.ts';
+import { type Archive, summarizeAll } from '../../../src/member/backup/index.ts';
+import type { KeyValue } from '../../../src/rpc/wire/index.ts';
 import {
   type CommandOptions,
   type CommandResult,
@@ -17,7 +17,7 @@ import {
   MemberProcess,
   REPOSITORY_ROOT,
   runCommand,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 export const ALL_KEYS = rangeOfPrefix(new Uint8Array());
 export const FAST_ELECTIONS = ['--heartbeat-interval=30', '--election-timeout=300', '--bcrypt-cost=4'];

@@ -4,18 +4,18 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { planUndo } from '../../../src/admin/undo/index.js';
-import { type Rpcs, rangeOfPrefix } from '../../../src/clients/client/index.js';
-import type { Call } from '../../../src/programs/ctl/command.js';
-import { withPast } from '../../../src/programs/ctl/undo/pasts.js';
-import { StepProgress } from '../../../src/programs/tool/step-progress.js';
+import { planUndo } from '../../../src/admin/undo/index.ts';
+import { type Rpcs, rangeOfPrefix } from '../../../src/clients/client/index.ts';
+import type { Call } from '../../../src/programs/ctl/command.ts';
+import { withPast } from '../../../src/programs/ctl/undo/pasts.ts';
+import { StepProgress } from '../../../src/programs/tool/step-progress.ts';
 import {
   eventually,
   MemberProcess,
   REPOSITORY_ROOT,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 import {
   archiveAt,
   archived,
@@ -27,7 +27,7 @@ import {
   succeeds,
   text,
   tool,
-} from './support.js';
+} from './support.ts';
 
 const APP = rangeOfPrefix(bytes('app/'));
 const TIME = String.raw`(\d{4}-\S+Z)\.`;

@@ -1,9 +1,9 @@
 /** `quoinctl undo` says what it leaves out of a transaction or a rename, against Quoin and etcd. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import type { RpcClient } from '../../../src/host/node/client/rpc-client.js';
-import { MemberProcess, type Program, skipWithoutServer } from '../../support/harness/index.js';
-import { bytes, clientOf, FAST_ELECTIONS, tool } from './support.js';
+import type { RpcClient } from '../../../src/host/node/client/rpc-client.ts';
+import { MemberProcess, type Program, skipWithoutServer } from '../../support/harness/index.ts';
+import { bytes, clientOf, FAST_ELECTIONS, tool } from './support.ts';
 
 for (const program of ['quoin', 'etcd'] satisfies Program[]) {
   describe(program, { skip: skipWithoutServer(program) }, () => {

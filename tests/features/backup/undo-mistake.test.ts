@@ -8,13 +8,13 @@ import {
   storedPast,
   type UndoChange,
   type UndoOptions,
-} from '../../../src/admin/undo/index.js';
-import type { Clock } from '../../../src/base/platform/index.js';
-import { type Rpcs, rangeOfPrefix } from '../../../src/clients/client/index.js';
-import type { RpcClient } from '../../../src/host/node/client/rpc-client.js';
-import { systemClock } from '../../../src/host/node/clock.js';
-import { MemberProcess, type Program, skipWithoutServer } from '../../support/harness/index.js';
-import { bytes, clientOf, FAST_ELECTIONS, text } from './support.js';
+} from '../../../src/admin/undo/index.ts';
+import type { Clock } from '../../../src/base/platform/index.ts';
+import { type Rpcs, rangeOfPrefix } from '../../../src/clients/client/index.ts';
+import type { RpcClient } from '../../../src/host/node/client/rpc-client.ts';
+import { systemClock } from '../../../src/host/node/clock.ts';
+import { MemberProcess, type Program, skipWithoutServer } from '../../support/harness/index.ts';
+import { bytes, clientOf, FAST_ELECTIONS, text } from './support.ts';
 
 let rpc: Rpcs;
 

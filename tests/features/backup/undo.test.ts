@@ -7,11 +7,11 @@ import {
   storedHistory,
   storedPast,
   type UndoOptions,
-} from '../../../src/admin/undo/index.js';
-import { rangeOfPrefix } from '../../../src/clients/client/index.js';
-import { connectRpc } from '../../../src/host/node/client/rpc-client.js';
-import { systemClock } from '../../../src/host/node/clock.js';
-import { startServer } from '../../../src/programs/exports/server.js';
+} from '../../../src/admin/undo/index.ts';
+import { rangeOfPrefix } from '../../../src/clients/client/index.ts';
+import { connectRpc } from '../../../src/host/node/client/rpc-client.ts';
+import { systemClock } from '../../../src/host/node/clock.ts';
+import { startServer } from '../../../src/programs/exports/server.ts';
 
 const server = await startServer({ memory: true });
 const client = connectRpc({ endpoints: [...server.endpoints] });

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
-import { boundMemory } from '../../../src/host/embed/backup/verifier-memory.js';
-import { anonymousBytes } from '../../../src/host/node/runtime/memory-limit.js';
-import { tempDir } from '../../support/harness/index.js';
-import { backedUp, logs, metricOf } from './support.js';
+import { boundMemory } from '../../../src/host/embed/backup/verifier-memory.ts';
+import { anonymousBytes } from '../../../src/host/node/runtime/memory-limit.ts';
+import { tempDir } from '../../support/harness/index.ts';
+import { backedUp, logs, metricOf } from './support.ts';
 
 test('a verifier that outgrows the room is ended', async () => {
   if (process.platform !== 'linux') return;

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { findServer, runCommand, skipWithoutServer } from '../../support/harness/index.js';
+import { findServer, runCommand, skipWithoutServer } from '../../support/harness/index.ts';
 
 test('the sweep checks and counts its rows, and fails above --max', {
   skip: skipWithoutServer('quoin'),
 }, async () => {
-  const program = fileURLToPath(new URL('../../../bench/sweep.js', import.meta.url));
+  const program = fileURLToPath(new URL('../../../bench/sweep.ts', import.meta.url));
   const flags = [
     `--contenders=quoin,again=${findServer('quoin')}`,
     '--only=^(range/plain|proxy/get|ctl/get|store/restart)/',

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { runCommand, skipWithoutServer } from '../../support/harness/index.js';
+import { runCommand, skipWithoutServer } from '../../support/harness/index.ts';
 
 test('a hundred slow watchers, and a watch from the first revision on', {
   skip: skipWithoutServer('quoin'),
 }, async () => {
-  const program = fileURLToPath(new URL('../../../bench/watchers.js', import.meta.url));
+  const program = fileURLToPath(new URL('../../../bench/watchers.ts', import.meta.url));
   const size = ['--watchers', '100', '--revisions', '20000', '--rate', '500', '--seconds', '1'];
   const { code, stdout, stderr } = await runCommand(
     process.execPath,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { sleep } from '../../support/harness/index.js';
-import { failureOf, runScenarios, type Scenarios } from './scenarios.js';
+import { sleep } from '../../support/harness/index.ts';
+import { failureOf, runScenarios, type Scenarios } from './scenarios.ts';
 
 const maintenance: Scenarios = {
   'the status of the member': async ({ client, program, member }) => {

@@ -1,10 +1,10 @@
 /** The client when servers, connections and time fail it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ClientOptions, connect } from '../../../src/programs/exports/client.js';
-import { eventually, freePort } from '../../support/harness/index.js';
-import { failureOf } from './scenarios.js';
-import { type Act, ScriptedServer } from './scripted-server.js';
+import { type ClientOptions, connect } from '../../../src/programs/exports/client.ts';
+import { eventually, freePort } from '../../support/harness/index.ts';
+import { failureOf } from './scenarios.ts';
+import { type Act, ScriptedServer } from './scripted-server.ts';
 
 interface Stage {
   readonly servers: readonly ScriptedServer[];

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { getEventListeners } from 'node:events';
 import { test } from 'node:test';
-import { json } from '../../../src/programs/exports/client.js';
-import { simulate, simulatedEtcd3 } from '../../../src/programs/exports/testing.js';
+import { json } from '../../../src/programs/exports/client.ts';
+import { simulate, simulatedEtcd3 } from '../../../src/programs/exports/testing.ts';
 
 const LOST = { reason: 'LEASE_LOST' };
 

@@ -10,7 +10,7 @@ import {
   removeDir,
   runCommand,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 interface Example {
   readonly heading: string;
@@ -19,7 +19,7 @@ interface Example {
   readonly prints: string;
 }
 
-const FACE = join(REPOSITORY_ROOT, 'dist/src/programs/exports/client.js');
+const FACE = join(REPOSITORY_ROOT, 'src/programs/exports/client.ts');
 const skip = skipWithoutServer('quoin');
 const page = readFileSync(join(REPOSITORY_ROOT, 'docs/tutorials/client.md'), 'utf8');
 
@@ -49,16 +49,16 @@ function moduleOf({ code }: Example, endpoint: string): string {
 
 const TSCONFIG = {
   compilerOptions: {
-    target: 'ES2023',
-    lib: ['ES2023', 'ESNext.Disposable'],
+    target: 'ES2026',
+    lib: ['ES2026', 'ESNext.Disposable'],
     module: 'ESNext',
     moduleResolution: 'bundler',
     strict: true,
     skipLibCheck: true,
     types: ['node'],
     typeRoots: [join(REPOSITORY_ROOT, 'node_modules/@types')],
-    outDir: 'out',
-    rootDir: '.',
+    noEmit: true,
+    allowImportingTsExtensions: true,
   },
   include: ['*.ts'],
 };
@@ -95,7 +95,7 @@ after(async () => {
 
 for (const [i, { heading, prints }] of examples.entries()) {
   test(`${heading}, example ${i + 1}`, { skip }, async () => {
-    const file = join(folder, 'out', `example${i}.js`);
+    const file = join(folder, `example${i}.ts`);
     // An example writes a file with a fixed name, which may belong to another user in the shared folder.
     const options = { env: { TMPDIR: folder }, timeoutMs: 120_000 };
     const { code, stdout, stderr } = await runCommand(process.execPath, [file], options);

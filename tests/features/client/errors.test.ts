@@ -4,11 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connect, type ErrorReason } from '../../../src/programs/exports/client.js';
-import { Status } from '../../../src/rpc/transport/index.js';
-import { Reason } from '../../../src/rpc/wire/index.js';
-import { failureOf } from './scenarios.js';
-import { ScriptedServer } from './scripted-server.js';
+import { connect, type ErrorReason } from '../../../src/programs/exports/client.ts';
+import { Status } from '../../../src/rpc/transport/index.ts';
+import { Reason } from '../../../src/rpc/wire/index.ts';
+import { failureOf } from './scenarios.ts';
+import { ScriptedServer } from './scripted-server.ts';
 
 /** Refused before anything was begun, so that even a write is made again. */
 const UNBEGUN: readonly ErrorReason[] = [

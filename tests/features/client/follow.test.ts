@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { json, type Keyspace } from '../../../src/programs/exports/client.js';
-import { failureOf, runScenarios, type Scenarios, take } from './scenarios.js';
+import { json, type Keyspace } from '../../../src/programs/exports/client.ts';
+import { failureOf, runScenarios, type Scenarios, take } from './scenarios.ts';
 
 async function fill(keys: Keyspace<string>): Promise<void> {
   await keys.put('a', '1');

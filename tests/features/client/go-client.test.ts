@@ -7,15 +7,15 @@ import { execFileSync, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { type TestContext, test } from 'node:test';
-import { type Client, connect } from '../../../src/programs/exports/client.js';
-import { startServer } from '../../../src/programs/exports/server.js';
+import { type Client, connect } from '../../../src/programs/exports/client.ts';
+import { startServer } from '../../../src/programs/exports/server.ts';
 import {
   installedEtcdctls,
   REPOSITORY_ROOT,
   removeDir,
   skipUnless,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const etcdctl = installedEtcdctls().at(-1)?.path;
 const withEtcdctl = { skip: skipUnless(etcdctl !== undefined, 'there is no etcdctl'), timeout: 60_000 };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { bytes, ConflictError, json } from '../../../src/programs/exports/client.js';
-import { failureOf, runScenarios, type Scenarios } from './scenarios.js';
+import { bytes, ConflictError, json } from '../../../src/programs/exports/client.ts';
+import { failureOf, runScenarios, type Scenarios } from './scenarios.ts';
 
 const scenarios: Scenarios = {
   'a key that does not exist is undefined': async ({ keys }) => {

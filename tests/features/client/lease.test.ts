@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { eventually } from '../../support/harness/index.js';
-import { failureOf, runScenarios, type Scenarios } from './scenarios.js';
+import { eventually } from '../../support/harness/index.ts';
+import { failureOf, runScenarios, type Scenarios } from './scenarios.ts';
 
 const scenarios: Scenarios = {
   'a key ends with its lease': async ({ client, keys }) => {

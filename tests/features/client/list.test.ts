@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { Keyspace } from '../../../src/programs/exports/client.js';
-import { failureOf, runScenarios, type Scenarios } from './scenarios.js';
+import type { Keyspace } from '../../../src/programs/exports/client.ts';
+import { failureOf, runScenarios, type Scenarios } from './scenarios.ts';
 
 async function fill(keys: Keyspace<string>, count: number): Promise<void> {
   const puts = Array.from({ length: count }, (_, i) => keys.put(String(i).padStart(5, '0'), `v${i}`));

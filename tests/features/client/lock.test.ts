@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { encodeUtf8 } from '../../../src/base/stdx/index.js';
-import { failureOf, runScenarios, type Scenarios, take } from './scenarios.js';
+import { encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import { failureOf, runScenarios, type Scenarios, take } from './scenarios.ts';
 
 const locks: Scenarios = {
   'one holder at a time, each with a greater fence': async ({ client, prefix }) => {

@@ -1,10 +1,10 @@
 /** Logins against a server that refuses or ignores them. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
-import { Reason } from '../../../src/rpc/wire/index.js';
-import { failureOf } from './scenarios.js';
-import { type Act, ScriptedServer } from './scripted-server.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { Reason } from '../../../src/rpc/wire/index.ts';
+import { failureOf } from './scenarios.ts';
+import { type Act, ScriptedServer } from './scripted-server.ts';
 
 /** A call that waits for ever fails its test. */
 const BOUNDED = { timeout: 30_000 };

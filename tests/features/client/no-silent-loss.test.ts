@@ -1,8 +1,8 @@
 /** The client drops and damages nothing, on a simulated cluster. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { bytes, json } from '../../../src/programs/exports/client.js';
-import { simulate } from '../../../src/programs/exports/testing.js';
+import { bytes, json } from '../../../src/programs/exports/client.ts';
+import { simulate } from '../../../src/programs/exports/testing.ts';
 
 test('a queue takes and counts only its own items', async () => {
   await using cluster = await simulate(1, { seed: 1 });

@@ -1,8 +1,8 @@
 /** A call never does more than was asked, and a wrong argument is reported at once. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { type Client, connect, EtcdError, json } from '../../../src/programs/exports/client.js';
-import { type SimulatedCluster, simulate } from '../../../src/programs/exports/testing.js';
+import { type Client, connect, EtcdError, json } from '../../../src/programs/exports/client.ts';
+import { type SimulatedCluster, simulate } from '../../../src/programs/exports/testing.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these are the calls of programs without types
 type Untyped = any;

@@ -9,8 +9,8 @@ import {
   fromSchema,
   type OpenTelemetryApi,
   type StandardSchema,
-} from '../../../src/programs/exports/client.js';
-import { DnsServer } from '../../support/fixtures/dns-server.js';
+} from '../../../src/programs/exports/client.ts';
+import { DnsServer } from '../../support/fixtures/dns-server.ts';
 import {
   MemberProcess,
   REPOSITORY_ROOT,
@@ -18,11 +18,11 @@ import {
   runCommand,
   skipWithoutServer,
   TestAuthority,
-} from '../../support/harness/index.js';
-import { failureOf } from './scenarios.js';
-import { ScriptedServer } from './scripted-server.js';
+} from '../../support/harness/index.ts';
+import { failureOf } from './scenarios.ts';
+import { ScriptedServer } from './scripted-server.ts';
 
-const FACE = pathToFileURL(join(REPOSITORY_ROOT, 'dist/src/programs/exports/client.js')).href;
+const FACE = pathToFileURL(join(REPOSITORY_ROOT, 'src/programs/exports/client.ts')).href;
 
 test('an import loads no package, and nothing of the server', async () => {
   // A loader hook sees each module that is loaded.
@@ -35,7 +35,7 @@ test('an import loads no package, and nothing of the server', async () => {
   const { code, stderr } = await runCommand(process.execPath, ['--input-type=module', '-e', program]);
   assert.equal(code, 0, stderr);
   const loaded = stderr.split('\n').filter((line) => /^(?:file|node):/.test(line));
-  assert.ok(loaded.some((url) => url.endsWith('/client/client.js')));
+  assert.ok(loaded.some((url) => url.endsWith('/client/client.ts')));
   const unwanted = loaded.filter((url) =>
     /node_modules|\/src\/(?:raft|member|store|simulation|host\/(?:embed|config|data-dir))\//.test(url),
   );

@@ -1,8 +1,8 @@
 /** What a queue costs with many consumers, on a simulated cluster. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Client, json } from '../../../src/programs/exports/client.js';
-import { type SimulatedCluster, simulate } from '../../../src/programs/exports/testing.js';
+import { type Client, json } from '../../../src/programs/exports/client.ts';
+import { type SimulatedCluster, simulate } from '../../../src/programs/exports/testing.ts';
 
 const WORKERS = 32;
 const JOBS = 100;

@@ -6,16 +6,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Status } from '../../../src/base/stdx/index.js';
-import { EtcdError } from '../../../src/clients/client/index.js';
-import { errorOf } from '../../../src/clients/etcd3/errors.js';
-import { connectRpc } from '../../../src/host/node/client/rpc-client.js';
-import { WatchSession } from '../../../src/programs/ctl/watch-session.js';
-import { type Client, connect } from '../../../src/programs/exports/client.js';
-import { Etcd3 } from '../../../src/programs/exports/etcd3.js';
-import { type EmbeddedServer, startServer } from '../../../src/programs/exports/server.js';
-import { eventually, freePort } from '../../support/harness/index.js';
-import { ProxyProcess } from '../proxy/proxy-process.js';
+import { Status } from '../../../src/base/stdx/index.ts';
+import { EtcdError } from '../../../src/clients/client/index.ts';
+import { errorOf } from '../../../src/clients/etcd3/errors.ts';
+import { connectRpc } from '../../../src/host/node/client/rpc-client.ts';
+import { WatchSession } from '../../../src/programs/ctl/watch-session.ts';
+import { type Client, connect } from '../../../src/programs/exports/client.ts';
+import { Etcd3 } from '../../../src/programs/exports/etcd3.ts';
+import { type EmbeddedServer, startServer } from '../../../src/programs/exports/server.ts';
+import { eventually, freePort } from '../../support/harness/index.ts';
+import { ProxyProcess } from '../proxy/proxy-process.ts';
 
 const LIMIT = { timeout: 60_000 };
 /** So long that no renewal is due during a test. */

@@ -9,7 +9,7 @@ import {
   type ClientOptions,
   connect,
   type Keyspace,
-} from '../../../src/programs/exports/client.js';
+} from '../../../src/programs/exports/client.ts';
 import {
   findEtcdServers,
   MemberProcess,
@@ -18,7 +18,7 @@ import {
   skipUnless,
   skipWithoutServer,
   versionOf,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 export interface Stage {
   readonly client: Client;

@@ -1,15 +1,15 @@
 /** A server that does to each request what the test says, to see what the client makes of it. */
 import { createServer, type Socket } from 'node:net';
-import { systemClock } from '../../../src/host/node/clock.js';
-import { SocketStream } from '../../../src/host/node/net/socket-stream.js';
+import { systemClock } from '../../../src/host/node/clock.ts';
+import { SocketStream } from '../../../src/host/node/net/socket-stream.ts';
 import {
   type MethodHandler,
   type ServerCall,
   ServerConnection,
   type ServerOptions,
   type StreamCall,
-} from '../../../src/rpc/transport/index.js';
-import { AuthenticateResponse, PutResponse, RangeResponse } from '../../../src/rpc/wire/index.js';
+} from '../../../src/rpc/transport/index.ts';
+import { AuthenticateResponse, PutResponse, RangeResponse } from '../../../src/rpc/wire/index.ts';
 
 /** The treatment of one request. */
 export type Act =

@@ -11,11 +11,11 @@ import {
   EtcdError,
   hasReason,
   type TlsOptions,
-} from '../../../src/programs/exports/client.js';
-import { Etcd3, type IOptions } from '../../../src/programs/exports/etcd3.js';
-import { type ServerOptions, startServer } from '../../../src/programs/exports/server.js';
-import { simulate } from '../../../src/programs/exports/testing.js';
-import { findServer } from '../../support/harness/index.js';
+} from '../../../src/programs/exports/client.ts';
+import { Etcd3, type IOptions } from '../../../src/programs/exports/etcd3.ts';
+import { type ServerOptions, startServer } from '../../../src/programs/exports/server.ts';
+import { simulate } from '../../../src/programs/exports/testing.ts';
+import { findServer } from '../../support/harness/index.ts';
 
 const urlWith = (password: string): string => `http://user:${password}@127.0.0.1:1`;
 

@@ -6,10 +6,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import * as grpc from '@grpc/grpc-js';
-import { type ClientOptions, connect, registerGrpcResolver } from '../../../src/programs/exports/client.js';
-import { startServer } from '../../../src/programs/exports/server.js';
-import { simulate } from '../../../src/programs/exports/testing.js';
-import { eventually, removeDir, TestAuthority } from '../../support/harness/index.js';
+import { type ClientOptions, connect, registerGrpcResolver } from '../../../src/programs/exports/client.ts';
+import { startServer } from '../../../src/programs/exports/server.ts';
+import { simulate } from '../../../src/programs/exports/testing.ts';
+import { eventually, removeDir, TestAuthority } from '../../support/harness/index.ts';
 
 test('status, a followed map and a registration report an outage and its end', async () => {
   await using cluster = await simulate(1, { seed: 1 });

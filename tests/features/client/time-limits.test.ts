@@ -1,10 +1,10 @@
 /** How long a client waits while its cluster cannot be reached. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connectRpc } from '../../../src/host/node/client/rpc-client.js';
-import type { CallOptions, Client } from '../../../src/programs/exports/client.js';
-import { simulate } from '../../../src/programs/exports/testing.js';
-import { freePort } from '../../support/harness/index.js';
+import { connectRpc } from '../../../src/host/node/client/rpc-client.ts';
+import type { CallOptions, Client } from '../../../src/programs/exports/client.ts';
+import { simulate } from '../../../src/programs/exports/testing.ts';
+import { freePort } from '../../support/harness/index.ts';
 
 const USER = { name: 'app', password: 'secret' };
 

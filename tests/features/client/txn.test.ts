@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { json } from '../../../src/programs/exports/client.js';
-import { failureOf, runScenarios, type Scenarios } from './scenarios.js';
+import { json } from '../../../src/programs/exports/client.ts';
+import { failureOf, runScenarios, type Scenarios } from './scenarios.ts';
 
 const scenarios: Scenarios = {
   'without conditions it is done': async ({ client, keys }) => {

@@ -7,8 +7,8 @@ import {
   hasReason,
   json,
   type StandardSchema,
-} from '../../../src/programs/exports/client.js';
-import { simulate } from '../../../src/programs/exports/testing.js';
+} from '../../../src/programs/exports/client.ts';
+import { simulate } from '../../../src/programs/exports/testing.ts';
 
 function schemaOf<T>(accepts: (value: unknown) => boolean, isAsync: boolean): StandardSchema<T, T> {
   const result = (value: unknown) =>
@@ -97,8 +97,8 @@ test('the stack of an error shows the caller', async () => {
 });
 
 test('errors of another copy of the package are recognized', async () => {
-  const copy: typeof import('../../../src/clients/client/errors.js') = await import(
-    `${'../../../src/clients/client/errors.js'}?copy`
+  const copy: typeof import('../../../src/clients/client/errors.ts') = await import(
+    `${'../../../src/clients/client/errors.ts'}?copy`
   );
   const error = new copy.ConflictError('x');
   assert.notEqual(copy.ConflictError, ConflictError);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { json } from '../../../src/programs/exports/client.js';
-import { failureOf, runScenarios, type Scenarios, take } from './scenarios.js';
+import { json } from '../../../src/programs/exports/client.ts';
+import { failureOf, runScenarios, type Scenarios, take } from './scenarios.ts';
 
 const scenarios: Scenarios = {
   'puts and deletions, in order': async ({ keys }) => {

@@ -6,8 +6,8 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { connect } from '../../../src/programs/exports/client.js';
-import { startServer } from '../../../src/programs/exports/server.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { startServer } from '../../../src/programs/exports/server.ts';
 import {
   ClusterProcess,
   freePort,
@@ -18,8 +18,8 @@ import {
   skipWithoutServer,
   TcpRelay,
   TestAuthority,
-} from '../../support/harness/index.js';
-import { run } from '../ctl/doctor/diagnosis.js';
+} from '../../support/harness/index.ts';
+import { run } from '../ctl/doctor/diagnosis.ts';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -28,7 +28,7 @@ import {
   sees,
   serveConsole,
   skipWithoutBrowser,
-} from './browser.js';
+} from './browser.ts';
 
 async function launch(t: TestContext, program: Program, ...flags: string[]): Promise<MemberProcess> {
   const member = await MemberProcess.launch(program, { flags });

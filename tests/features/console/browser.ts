@@ -11,8 +11,8 @@ import {
   REPOSITORY_ROOT,
   skipUnless,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
-import { CHROMIUM_FLAGS, findChromium } from '../lab/page.js';
+} from '../../support/harness/index.ts';
+import { CHROMIUM_FLAGS, findChromium } from '../lab/page.ts';
 
 export const CONSOLE_FLAG = '--listen-console-urls=http://127.0.0.1:0';
 

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { rangeOfPrefix } from '../../../src/clients/client/index.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { eventually, MemberProcess } from '../../support/harness/index.js';
+import { rangeOfPrefix } from '../../../src/clients/client/index.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { eventually, MemberProcess } from '../../support/harness/index.ts';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -15,7 +15,7 @@ import {
   sees,
   skipWithoutBrowser,
   visit,
-} from './browser.js';
+} from './browser.ts';
 
 describe('by hand', { skip: skipWithoutBrowser }, () => {
   let member: MemberProcess;

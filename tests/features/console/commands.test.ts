@@ -7,9 +7,9 @@ import { existsSync } from 'node:fs';
 import { delimiter, join, relative } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { portableWord } from '../../../src/base/stdx/index.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { AlarmAction, AlarmType } from '../../../src/rpc/wire/index.js';
+import { portableWord } from '../../../src/base/stdx/index.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { AlarmAction, AlarmType } from '../../../src/rpc/wire/index.ts';
 import {
   ClusterProcess,
   eventually,
@@ -17,7 +17,7 @@ import {
   runCommand,
   TestAuthority,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -27,7 +27,7 @@ import {
   serveConsole,
   skipWithoutBrowser,
   visit,
-} from './browser.js';
+} from './browser.ts';
 
 const PATH = process.env['PATH']!;
 const SHELLS = ['bash', 'dash', 'zsh'].filter((shell) =>

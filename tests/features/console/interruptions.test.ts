@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { connect } from '../../../src/programs/exports/client.js';
-import { freePort, MemberProcess } from '../../support/harness/index.js';
-import { run } from '../ctl/doctor/diagnosis.js';
-import { ConsoleBrowser, linkOf, logIn, press, sees, skipWithoutBrowser, visit } from './browser.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { freePort, MemberProcess } from '../../support/harness/index.ts';
+import { run } from '../ctl/doctor/diagnosis.ts';
+import { ConsoleBrowser, linkOf, logIn, press, sees, skipWithoutBrowser, visit } from './browser.ts';
 
 /** Long enough for the page to act on a response. */
 const LATE_MS = 1000;

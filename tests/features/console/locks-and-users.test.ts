@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { connect } from '../../../src/programs/exports/client.js';
-import { MemberProcess, type Program, skipWithoutServer } from '../../support/harness/index.js';
-import { run } from '../ctl/doctor/diagnosis.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { MemberProcess, type Program, skipWithoutServer } from '../../support/harness/index.ts';
+import { run } from '../ctl/doctor/diagnosis.ts';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -15,7 +15,7 @@ import {
   serveConsole,
   skipWithoutBrowser,
   visit,
-} from './browser.js';
+} from './browser.ts';
 
 describe('on call', { skip: skipWithoutBrowser }, () => {
   let browser: ConsoleBrowser;

@@ -3,16 +3,16 @@ import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { connect } from '../../../src/programs/exports/client.js';
+import { connect } from '../../../src/programs/exports/client.ts';
 import {
   ClusterProcess,
   eventually,
   MemberProcess,
   skipWithoutServer,
   sleep,
-} from '../../support/harness/index.js';
-import { run } from '../ctl/doctor/diagnosis.js';
-import { ConsoleBrowser, inspect, press, sees, serveConsole, skipWithoutBrowser } from './browser.js';
+} from '../../support/harness/index.ts';
+import { run } from '../ctl/doctor/diagnosis.ts';
+import { ConsoleBrowser, inspect, press, sees, serveConsole, skipWithoutBrowser } from './browser.ts';
 
 const USERS = [
   ...['user add root:r', 'user add deploy:d', 'user add batch:b', 'role add app'],

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import type { Overview } from '../../../src/admin/console/protocol.js';
-import { connect } from '../../../src/programs/exports/client.js';
+import type { Overview } from '../../../src/admin/console/protocol.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
 import {
   ClusterProcess,
   eventually,
   type MemberProcess,
   type Program,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -21,7 +21,7 @@ import {
   serveConsole,
   skipWithoutBrowser,
   visit,
-} from './browser.js';
+} from './browser.ts';
 
 describe('an outage', { skip: skipWithoutBrowser }, () => {
   let browser: ConsoleBrowser;

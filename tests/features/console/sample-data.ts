@@ -1,8 +1,8 @@
 /** Keys that look like those of a small shop on Kubernetes. */
 
-import { concatBytes, encodeUtf8 } from '../../../src/base/stdx/index.js';
-import type { connect } from '../../../src/programs/exports/client.js';
-import { varint } from '../../support/harness/index.js';
+import { concatBytes, encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import type { connect } from '../../../src/programs/exports/client.ts';
+import { varint } from '../../support/harness/index.ts';
 
 type Field = readonly [number: number, value: string | number | Uint8Array];
 

@@ -7,11 +7,11 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { connect } from '../../../src/programs/exports/client.js';
-import { AlarmAction, AlarmType } from '../../../src/rpc/wire/index.js';
-import { QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
-import { ClusterProcess, eventually, MemberProcess, tempDir } from '../../support/harness/index.js';
-import { run } from '../ctl/doctor/diagnosis.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { AlarmAction, AlarmType } from '../../../src/rpc/wire/index.ts';
+import { QUOIN_VERSION } from '../../../src/rpc/wire/version.ts';
+import { ClusterProcess, eventually, MemberProcess, tempDir } from '../../support/harness/index.ts';
+import { run } from '../ctl/doctor/diagnosis.ts';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -21,8 +21,8 @@ import {
   sees,
   skipWithoutBrowser,
   visit,
-} from './browser.js';
-import { PAY, writeSampleData } from './sample-data.js';
+} from './browser.ts';
+import { PAY, writeSampleData } from './sample-data.ts';
 
 const HOSTILE = '<img src=x onerror=alert(1)>\u001b[2J\u202e';
 

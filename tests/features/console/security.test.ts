@@ -5,23 +5,23 @@ import { createServer, request as httpRequest, type IncomingMessage } from 'node
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { KEY_CALLS } from '../../../src/admin/console/key-calls.js';
-import { LEASE_READS, LEASE_WRITES } from '../../../src/admin/console/lease-calls.js';
-import { MEMBER_PAGE, SESSION_IDLE_MS } from '../../../src/admin/console/limits.js';
-import { Sessions } from '../../../src/admin/console/sessions.js';
-import { TRANSFER_READS, TRANSFER_WRITES } from '../../../src/admin/console/transfer-calls.js';
-import { USAGE_CALLS } from '../../../src/admin/console/usage-calls.js';
-import { WRITE_CALLS } from '../../../src/admin/console/write-calls.js';
-import { readServerConfig } from '../../../src/host/config/server-config.js';
+import { KEY_CALLS } from '../../../src/admin/console/key-calls.ts';
+import { LEASE_READS, LEASE_WRITES } from '../../../src/admin/console/lease-calls.ts';
+import { MEMBER_PAGE, SESSION_IDLE_MS } from '../../../src/admin/console/limits.ts';
+import { Sessions } from '../../../src/admin/console/sessions.ts';
+import { TRANSFER_READS, TRANSFER_WRITES } from '../../../src/admin/console/transfer-calls.ts';
+import { USAGE_CALLS } from '../../../src/admin/console/usage-calls.ts';
+import { WRITE_CALLS } from '../../../src/admin/console/write-calls.ts';
+import { readServerConfig } from '../../../src/host/config/server-config.ts';
 import {
   ClusterProcess,
   eventually,
   httpGet,
   MemberProcess,
   TestAuthority,
-} from '../../support/harness/index.js';
-import { run } from '../ctl/doctor/diagnosis.js';
-import { CONSOLE_FLAG, ConsoleBrowser, linkOf, serveConsole, skipWithoutBrowser } from './browser.js';
+} from '../../support/harness/index.ts';
+import { run } from '../ctl/doctor/diagnosis.ts';
+import { CONSOLE_FLAG, ConsoleBrowser, linkOf, serveConsole, skipWithoutBrowser } from './browser.ts';
 
 class Visitor {
   token = '';

@@ -7,10 +7,10 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import type { BrowserContextOptions, Page } from 'playwright-core';
-import { SESSION_IDLE_MS } from '../../../src/admin/console/limits.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { eventually, MemberProcess, TestAuthority } from '../../support/harness/index.js';
-import { run } from '../ctl/doctor/diagnosis.js';
+import { SESSION_IDLE_MS } from '../../../src/admin/console/limits.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { eventually, MemberProcess, TestAuthority } from '../../support/harness/index.ts';
+import { run } from '../ctl/doctor/diagnosis.ts';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -22,7 +22,7 @@ import {
   serveConsoleWith,
   skipWithoutBrowser,
   visit,
-} from './browser.js';
+} from './browser.ts';
 
 describe('sessions', { skip: skipWithoutBrowser }, () => {
   let browser: ConsoleBrowser;

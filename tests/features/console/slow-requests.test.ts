@@ -1,9 +1,9 @@
 /** The Overview's table of slow requests. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
-import { MemberProcess } from '../../support/harness/index.js';
-import { CONSOLE_FLAG, ConsoleBrowser, inspect, linkOf, sees, skipWithoutBrowser } from './browser.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { MemberProcess } from '../../support/harness/index.ts';
+import { CONSOLE_FLAG, ConsoleBrowser, inspect, linkOf, sees, skipWithoutBrowser } from './browser.ts';
 
 test('a slow request is shown with its client and its step, also on a phone', {
   skip: skipWithoutBrowser,

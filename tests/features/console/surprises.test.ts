@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { rangeOfPrefix } from '../../../src/clients/client/index.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { MemberProcess } from '../../support/harness/index.js';
+import { rangeOfPrefix } from '../../../src/clients/client/index.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { MemberProcess } from '../../support/harness/index.ts';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -16,7 +16,7 @@ import {
   sees,
   skipWithoutBrowser,
   visit,
-} from './browser.js';
+} from './browser.ts';
 
 let member: MemberProcess;
 let browser: ConsoleBrowser;

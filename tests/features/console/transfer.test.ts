@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { connect } from '../../../src/programs/exports/client.js';
-import { MemberProcess, skipWithoutServer } from '../../support/harness/index.js';
-import { run } from '../ctl/doctor/diagnosis.js';
-import { ConsoleBrowser, inspect, press, sees, serveConsole, skipWithoutBrowser, visit } from './browser.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { MemberProcess, skipWithoutServer } from '../../support/harness/index.ts';
+import { run } from '../ctl/doctor/diagnosis.ts';
+import { ConsoleBrowser, inspect, press, sees, serveConsole, skipWithoutBrowser, visit } from './browser.ts';
 
 for (const program of ['quoin', 'etcd'] as const) {
   describe(`keys on ${program}`, { skip: skipWithoutBrowser || skipWithoutServer(program) }, () => {

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { connect } from '../../../src/programs/exports/client.js';
-import { eventually, MemberProcess } from '../../support/harness/index.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { eventually, MemberProcess } from '../../support/harness/index.ts';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -13,8 +13,8 @@ import {
   sees,
   skipWithoutBrowser,
   visit,
-} from './browser.js';
-import { kubernetesObject } from './sample-data.js';
+} from './browser.ts';
+import { kubernetesObject } from './sample-data.ts';
 
 describe('values in the console', { skip: skipWithoutBrowser }, () => {
   let member: MemberProcess;

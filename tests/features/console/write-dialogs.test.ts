@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { connect } from '../../../src/programs/exports/client.js';
-import { MemberProcess, skipWithoutServer, tempDir } from '../../support/harness/index.js';
-import { ConsoleBrowser, hold, press, sees, serveConsole, skipWithoutBrowser, visit } from './browser.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { MemberProcess, skipWithoutServer, tempDir } from '../../support/harness/index.ts';
+import { ConsoleBrowser, hold, press, sees, serveConsole, skipWithoutBrowser, visit } from './browser.ts';
 
 for (const program of ['quoin', 'etcd'] as const) {
   describe(`dialogs on ${program}`, { skip: skipWithoutBrowser || skipWithoutServer(program) }, () => {

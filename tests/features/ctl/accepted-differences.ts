@@ -1,4 +1,4 @@
-import { OF_ENDPOINTS } from './lines/discovery.js';
+import { OF_ENDPOINTS } from './lines/discovery.ts';
 
 /**
  * Lines that quoinctl or Quoin answer in another way on purpose, each with the reason. `LINE < INPUT` means the line with that

@@ -12,9 +12,9 @@ import {
   runCommand,
   skipWithoutServer,
   TestAuthority,
-} from '../../support/harness/index.js';
-import type { Outcome } from './mask.js';
-import { QUOINCTL, runQuoinctl, type Typed } from './runners.js';
+} from '../../support/harness/index.ts';
+import type { Outcome } from './mask.ts';
+import { QUOINCTL, runQuoinctl, type Typed } from './runners.ts';
 
 const skip = skipWithoutServer('quoin');
 const TIMEOUT_MS = 60_000;

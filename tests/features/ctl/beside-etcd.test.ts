@@ -1,5 +1,5 @@
 /** The command lines through quoinctl against an installed etcd, and through the installed etcdctl against Quoin. */
-import { SCRIPTS } from './scripts.js';
-import { besideEtcd } from './suites.js';
+import { SCRIPTS } from './scripts.ts';
+import { besideEtcd } from './suites.ts';
 
 besideEtcd(SCRIPTS);

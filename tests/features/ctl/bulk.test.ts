@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { test } from 'node:test';
-import { runCtl } from '../../../src/programs/ctl/run-ctl.js';
-import { Terminal } from '../../../src/programs/ctl/terminal.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { type RunningServer, startServer } from '../../../src/programs/exports/server.js';
-import { tempDir } from '../../support/harness/index.js';
+import { runCtl } from '../../../src/programs/ctl/run-ctl.ts';
+import { Terminal } from '../../../src/programs/ctl/terminal.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { type RunningServer, startServer } from '../../../src/programs/exports/server.ts';
+import { tempDir } from '../../support/harness/index.ts';
 
 const KEYS = 3000;
 const ERASE = '\r\x1b[K';

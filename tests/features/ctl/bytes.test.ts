@@ -1,9 +1,9 @@
 /** Keys and values that are no UTF-8 reach the cluster as they were given. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startServer } from '../../../src/programs/exports/server.js';
-import { rawBytes, rawText } from '../../../src/programs/tool/raw-text.js';
-import { QUOINCTL, runnerOf } from './runners.js';
+import { startServer } from '../../../src/programs/exports/server.ts';
+import { rawBytes, rawText } from '../../../src/programs/tool/raw-text.ts';
+import { QUOINCTL, runnerOf } from './runners.ts';
 
 async function inShell(script: string): Promise<string> {
   await using server = await startServer({ memory: true });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { ACCEPTED } from './accepted-differences.js';
-import type { Outcome } from './mask.js';
-import { type Line, stepOf } from './script.js';
+import { ACCEPTED } from './accepted-differences.ts';
+import type { Outcome } from './mask.ts';
+import { type Line, stepOf } from './script.ts';
 
 /** Fails with every line that is answered in another way, beside what etcdctl says with etcd. */
 export function compare(

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { findInPath, REPOSITORY_ROOT, runCommand } from '../../support/harness/index.js';
+import { findInPath, REPOSITORY_ROOT, runCommand } from '../../support/harness/index.ts';
 
 const TIMEOUT_MS = 60_000;
 

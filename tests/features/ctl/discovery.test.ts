@@ -9,19 +9,19 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { connect } from '../../../src/programs/exports/client.js';
-import { DnsServer, KNOWN_HOST, type Services } from '../../support/fixtures/dns-server.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { DnsServer, KNOWN_HOST, type Services } from '../../support/fixtures/dns-server.ts';
 import {
   MemberProcess,
   REPOSITORY_ROOT,
   removeDir,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
-import { skipWithoutNamespaces } from '../e2e/namespaces.js';
-import { ProxyProcess } from '../proxy/proxy-process.js';
-import { DISCOVERY, SECURE_DISCOVERY } from './lines/discovery.js';
-import { besideEtcd, besideRecorded } from './suites.js';
+} from '../../support/harness/index.ts';
+import { skipWithoutNamespaces } from '../e2e/namespaces.ts';
+import { ProxyProcess } from '../proxy/proxy-process.ts';
+import { DISCOVERY, SECURE_DISCOVERY } from './lines/discovery.ts';
+import { besideEtcd, besideRecorded } from './suites.ts';
 
 /** The domain says where its one member serves, and which service it is: `plain2379.etcd.test`. */
 const SERVICES: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startServer } from '../../../src/programs/exports/server.js';
-import { runQuoinctl } from './runners.js';
+import { startServer } from '../../../src/programs/exports/server.ts';
+import { runQuoinctl } from './runners.ts';
 
 test('endpoint hashkv prints the hashes that it got, though a member gave none', async () => {
   await using behind = await startServer({ memory: true });

@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
+import { connect } from '../../../src/programs/exports/client.ts';
 import {
   MemberProcess,
   REPOSITORY_ROOT,
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 for (const program of ['quoin', 'etcd'] as const) {
   test(`keys and leases survive an export and an import on ${program}`, {

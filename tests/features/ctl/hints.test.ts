@@ -2,16 +2,16 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readServerConfig } from '../../../src/host/config/server-config.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { startServer } from '../../../src/programs/exports/server.js';
+import { readServerConfig } from '../../../src/host/config/server-config.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { startServer } from '../../../src/programs/exports/server.ts';
 import {
   ClusterProcess,
   eventually,
   findInPath,
   REPOSITORY_ROOT,
   runCommand,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const QUOINCTL = join(REPOSITORY_ROOT, 'bin/quoinctl');
 const OPTIONS = { timeoutMs: 60_000 };

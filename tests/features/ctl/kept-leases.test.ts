@@ -1,17 +1,17 @@
 /** `lock`, `elect` and `lease keep-alive` keep their lease while the cluster allows, and fail when it is lost. */
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
-import { type Client, connect, type Lease } from '../../../src/programs/exports/client.js';
+import { type Client, connect, type Lease } from '../../../src/programs/exports/client.ts';
 import {
   ClusterProcess,
   eventually,
   MemberProcess,
   skipWithoutServer,
   TestAuthority,
-} from '../../support/harness/index.js';
-import { enableAuth } from '../backup/support.js';
-import { runAsEtcdctl, runQuoinctl } from './runners.js';
-import { Running } from './running.js';
+} from '../../support/harness/index.ts';
+import { enableAuth } from '../backup/support.ts';
+import { runAsEtcdctl, runQuoinctl } from './runners.ts';
+import { Running } from './running.ts';
 
 const TTL = 12;
 

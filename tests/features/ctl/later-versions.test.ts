@@ -1,12 +1,12 @@
 /** Commands and flags that came after etcdctl 3.5, of which no answers are kept. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GLOBAL_FLAGS } from '../../../src/programs/ctl/global-flags.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { type RunningServer, startServer } from '../../../src/programs/exports/server.js';
-import { eventually, tempDir } from '../../support/harness/index.js';
-import type { Outcome } from './mask.js';
-import { runQuoinctl } from './runners.js';
+import { GLOBAL_FLAGS } from '../../../src/programs/ctl/global-flags.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { type RunningServer, startServer } from '../../../src/programs/exports/server.ts';
+import { eventually, tempDir } from '../../support/harness/index.ts';
+import type { Outcome } from './mask.ts';
+import { runQuoinctl } from './runners.ts';
 
 function run({ endpoints }: RunningServer, line: string): Promise<Outcome> {
   const env = { ETCDCTL_ENDPOINTS: endpoints.join(), ETCDCTL_COMMAND_TIMEOUT: '60s' };

@@ -1,11 +1,11 @@
 /** The lines leave nothing out: every command, every flag and every variable of etcdctl is in some of them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CATALOG } from '../../../src/programs/ctl/catalog.js';
-import { GLOBAL_FLAGS, variableOf } from '../../../src/programs/ctl/global-flags.js';
-import { DISCOVERY } from './lines/discovery.js';
-import { stepOf, wordsOf } from './script.js';
-import { SCRIPTS } from './scripts.js';
+import { CATALOG } from '../../../src/programs/ctl/catalog.ts';
+import { GLOBAL_FLAGS, variableOf } from '../../../src/programs/ctl/global-flags.ts';
+import { DISCOVERY } from './lines/discovery.ts';
+import { stepOf, wordsOf } from './script.ts';
+import { SCRIPTS } from './scripts.ts';
 
 const steps = [...SCRIPTS, DISCOVERY].flatMap(({ commands }) => Object.values(commands).flat()).map(stepOf);
 

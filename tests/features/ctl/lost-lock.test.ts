@@ -4,9 +4,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
-import { eventually, findInPath, MemberProcess, skipWithoutServer } from '../../support/harness/index.js';
-import { QUOINCTL, Running } from './running.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { eventually, findInPath, MemberProcess, skipWithoutServer } from '../../support/harness/index.ts';
+import { QUOINCTL, Running } from './running.ts';
 
 const skip = skipWithoutServer('quoin') || (process.platform !== 'linux' && 'needs Linux');
 

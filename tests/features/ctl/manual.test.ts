@@ -7,9 +7,9 @@ import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { test } from 'node:test';
-import { Connection } from '../../../src/programs/ctl/connection.js';
-import { runCtl } from '../../../src/programs/ctl/run-ctl.js';
-import { Terminal } from '../../../src/programs/ctl/terminal.js';
+import { Connection } from '../../../src/programs/ctl/connection.ts';
+import { runCtl } from '../../../src/programs/ctl/run-ctl.ts';
+import { Terminal } from '../../../src/programs/ctl/terminal.ts';
 import {
   findInPath,
   REPOSITORY_ROOT,
@@ -17,7 +17,7 @@ import {
   skipUnless,
   TestAuthority,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const DOCS = join(REPOSITORY_ROOT, 'docs');
 /** These set up a shell of their own, in which tests/features/manual runs them. */

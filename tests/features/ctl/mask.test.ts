@@ -1,7 +1,7 @@
 /** IDs and hashes are printed without leading zeros, so a run can print one that is unusually short. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mask } from './mask.js';
+import { mask } from './mask.ts';
 
 function masked(stdout: string): string {
   return mask({ code: 0, stdout, stderr: '' }, false, []).stdout;

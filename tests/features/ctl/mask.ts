@@ -1,5 +1,5 @@
 /** Accepted differences between two runs: ids, addresses, times, sizes, and each program's own help. */
-import { withBoxTables } from '../../support/harness/index.js';
+import { withBoxTables } from '../../support/harness/index.ts';
 
 export interface Outcome {
   readonly code: number;

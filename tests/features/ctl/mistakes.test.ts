@@ -1,12 +1,12 @@
 /** Empty words, invalid variables and surplus words, under both names of the program. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { CATALOG } from '../../../src/programs/ctl/catalog.js';
-import { READING_COMMANDS } from '../../../src/programs/ctl/surplus-words.js';
-import { type Client, connect } from '../../../src/programs/exports/client.js';
-import { MemberProcess, skipWithoutServer } from '../../support/harness/index.js';
-import { runAsEtcdctl, runQuoinctl } from './runners.js';
-import { wordsOf } from './script.js';
+import { CATALOG } from '../../../src/programs/ctl/catalog.ts';
+import { READING_COMMANDS } from '../../../src/programs/ctl/surplus-words.ts';
+import { type Client, connect } from '../../../src/programs/exports/client.ts';
+import { MemberProcess, skipWithoutServer } from '../../support/harness/index.ts';
+import { runAsEtcdctl, runQuoinctl } from './runners.ts';
+import { wordsOf } from './script.ts';
 
 describe('ordinary mistakes', { skip: skipWithoutServer('quoin') }, () => {
   let member: MemberProcess;

@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { parseToolFlags } from '../../../src/base/flags/pflag.js';
-import { CATALOG } from '../../../src/programs/ctl/catalog.js';
-import { findCommand } from '../../../src/programs/ctl/find-command.js';
-import { GLOBAL_FLAGS } from '../../../src/programs/ctl/global-flags.js';
-import { runCtl } from '../../../src/programs/ctl/run-ctl.js';
-import { Terminal } from '../../../src/programs/ctl/terminal.js';
-import { REPOSITORY_ROOT, runCommand, skipWithoutServer, tempDir } from '../../support/harness/index.js';
-import { QUOINCTL } from './runners.js';
-import { wordsOf } from './script.js';
+import { parseToolFlags } from '../../../src/base/flags/pflag.ts';
+import { CATALOG } from '../../../src/programs/ctl/catalog.ts';
+import { findCommand } from '../../../src/programs/ctl/find-command.ts';
+import { GLOBAL_FLAGS } from '../../../src/programs/ctl/global-flags.ts';
+import { runCtl } from '../../../src/programs/ctl/run-ctl.ts';
+import { Terminal } from '../../../src/programs/ctl/terminal.ts';
+import { REPOSITORY_ROOT, runCommand, skipWithoutServer, tempDir } from '../../support/harness/index.ts';
+import { QUOINCTL } from './runners.ts';
+import { wordsOf } from './script.ts';
 
 async function helpOf(name: string, ...argv: string[]): Promise<string> {
   const [output, errors] = [new PassThrough(), new PassThrough()];

@@ -6,9 +6,9 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
-import { freePort, REPOSITORY_ROOT, runCommand, tempDir } from '../../support/harness/index.js';
-import { runQuoinctl } from './runners.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { freePort, REPOSITORY_ROOT, runCommand, tempDir } from '../../support/harness/index.ts';
+import { runQuoinctl } from './runners.ts';
 
 /** The user is `localhost` and the password begins with a free port, so a URL that is misread leads nowhere. */
 async function urlsWithPassword(separators: readonly string[]) {

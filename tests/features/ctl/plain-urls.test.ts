@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
-import { DnsServer } from '../../support/fixtures/dns-server.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { DnsServer } from '../../support/fixtures/dns-server.ts';
 import {
   eventually,
   freePort,
@@ -14,9 +14,9 @@ import {
   MemberProcess,
   REPOSITORY_ROOT,
   TestAuthority,
-} from '../../support/harness/index.js';
-import { enableAuth, tool } from '../backup/support.js';
-import { ProxyProcess } from '../proxy/proxy-process.js';
+} from '../../support/harness/index.ts';
+import { enableAuth, tool } from '../backup/support.ts';
+import { ProxyProcess } from '../proxy/proxy-process.ts';
 
 const ROOT = { name: 'root', password: 'pw' };
 let plainConnections = 0;

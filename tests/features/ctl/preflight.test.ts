@@ -1,10 +1,10 @@
 /** Each blocker of the preflight, on a healthy cluster in which one thing is changed. `tests/etcd/aged` runs it against real etcd. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Facts, MemberFacts } from '../../../src/admin/doctor/facts.js';
-import { assess } from '../../../src/programs/ctl/preflight/assess.js';
-import type { StatusResponse } from '../../../src/rpc/wire/index.js';
-import { factsOf, memberWith, metricsWith, silentMember, statusWith } from './doctor/healthy.js';
+import type { Facts, MemberFacts } from '../../../src/admin/doctor/facts.ts';
+import { assess } from '../../../src/programs/ctl/preflight/assess.ts';
+import type { StatusResponse } from '../../../src/rpc/wire/index.ts';
+import { factsOf, memberWith, metricsWith, silentMember, statusWith } from './doctor/healthy.ts';
 
 const blockersOf = (facts: Facts): string[] => [
   ...new Set(assess(facts, undefined).blockers.map(({ code }) => code)),

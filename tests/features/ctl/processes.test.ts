@@ -7,9 +7,9 @@ import {
   MemberProcess,
   runCommand,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
-import { QUOINCTL, Running } from './running.js';
+import { QUOINCTL, Running } from './running.ts';
 
 const TIMEOUT_MS = 60_000;
 

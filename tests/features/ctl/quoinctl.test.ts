@@ -1,5 +1,5 @@
 /** quoinctl answers every line as etcdctl does: output, errors and exit code. */
-import { SCRIPTS } from './scripts.js';
-import { besideRecorded } from './suites.js';
+import { SCRIPTS } from './scripts.ts';
+import { besideRecorded } from './suites.ts';
 
 besideRecorded(SCRIPTS);

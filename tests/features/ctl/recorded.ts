@@ -1,8 +1,8 @@
 /** Masked answers of etcdctl 3.5 to the lines: kept, so that quoinctl is compared without an installation of etcd. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { REPOSITORY_ROOT } from '../../support/harness/index.js';
-import type { Outcome } from './mask.js';
+import { REPOSITORY_ROOT } from '../../support/harness/index.ts';
+import type { Outcome } from './mask.ts';
 
 const PATH = join(REPOSITORY_ROOT, 'tests/features/ctl/testdata/etcdctl-answers.json');
 

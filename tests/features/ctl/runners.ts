@@ -4,10 +4,10 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { runCtl } from '../../../src/programs/ctl/run-ctl.js';
-import { Terminal } from '../../../src/programs/ctl/terminal.js';
-import { eventually, REPOSITORY_ROOT, tempDir } from '../../support/harness/index.js';
-import type { Outcome } from './mask.js';
+import { runCtl } from '../../../src/programs/ctl/run-ctl.ts';
+import { Terminal } from '../../../src/programs/ctl/terminal.ts';
+import { eventually, REPOSITORY_ROOT, tempDir } from '../../support/harness/index.ts';
+import type { Outcome } from './mask.ts';
 
 export interface Typed {
   readonly input: string;

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { eventually, type MemberProcess, REPOSITORY_ROOT } from '../../support/harness/index.js';
+import { eventually, type MemberProcess, REPOSITORY_ROOT } from '../../support/harness/index.ts';
 
 export const QUOINCTL = join(REPOSITORY_ROOT, 'bin/quoinctl');
 

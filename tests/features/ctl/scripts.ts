@@ -1,11 +1,11 @@
-import { CLUSTER } from './lines/cluster.js';
-import { FILES } from './lines/files.js';
-import { KEYS } from './lines/keys.js';
-import { SECURE } from './lines/secure.js';
-import { SEVERAL } from './lines/several.js';
-import { USERS } from './lines/users.js';
-import { WAITING } from './lines/waiting.js';
-import type { Script } from './script.js';
+import { CLUSTER } from './lines/cluster.ts';
+import { FILES } from './lines/files.ts';
+import { KEYS } from './lines/keys.ts';
+import { SECURE } from './lines/secure.ts';
+import { SEVERAL } from './lines/several.ts';
+import { USERS } from './lines/users.ts';
+import { WAITING } from './lines/waiting.ts';
+import type { Script } from './script.ts';
 
 /** Those that need no more than a member in plain text. */
 export const PLAIN_SCRIPTS: readonly Script[] = [KEYS, CLUSTER, USERS];

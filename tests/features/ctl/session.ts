@@ -7,11 +7,11 @@ import {
   removeDir,
   TestAuthority,
   tempDir,
-} from '../../support/harness/index.js';
-import { ClosedPort } from './closed-port.js';
-import { mask, type Outcome } from './mask.js';
-import { isBinary, type Run } from './runners.js';
-import { type Line, type Script, type Step, stepOf, wordsOf } from './script.js';
+} from '../../support/harness/index.ts';
+import { ClosedPort } from './closed-port.ts';
+import { mask, type Outcome } from './mask.ts';
+import { isBinary, type Run } from './runners.ts';
+import { type Line, type Script, type Step, stepOf, wordsOf } from './script.ts';
 
 const STATUS_TIMEOUT_MS = 30_000;
 

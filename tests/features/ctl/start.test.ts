@@ -10,7 +10,7 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 /** Of Node.js, what takes its time and serves other commands. */
 const OTHERS = [

@@ -6,13 +6,13 @@ import {
   skipUnless,
   skipWithoutServer,
   versionOf,
-} from '../../support/harness/index.js';
-import { compare } from './compare.js';
-import type { Outcome } from './mask.js';
-import { readRecorded, writeRecorded } from './recorded.js';
-import { runAsEtcdctl, runnerOf } from './runners.js';
-import type { Script } from './script.js';
-import { Session } from './session.js';
+} from '../../support/harness/index.ts';
+import { compare } from './compare.ts';
+import type { Outcome } from './mask.ts';
+import { readRecorded, writeRecorded } from './recorded.ts';
+import { runAsEtcdctl, runnerOf } from './runners.ts';
+import type { Script } from './script.ts';
+import { Session } from './session.ts';
 
 type Runner = Parameters<typeof Session.begin>[1];
 

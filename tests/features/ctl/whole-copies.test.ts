@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { connect } from '../../../src/programs/exports/client.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
 import {
   eventually,
   MemberProcess,
@@ -14,8 +14,8 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
-import { QUOINCTL, Running } from './running.js';
+} from '../../support/harness/index.ts';
+import { QUOINCTL, Running } from './running.ts';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
 const SMALL_LIMITS = ['--max-request-bytes=60000', '--max-txn-ops=10'];

@@ -1,11 +1,11 @@
 /** quoinctl uses all of its input, or refuses it before it changes anything. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { CATALOG } from '../../../src/programs/ctl/catalog.js';
-import { type Client, connect } from '../../../src/programs/exports/client.js';
-import { MemberProcess, skipWithoutServer } from '../../support/harness/index.js';
-import { runAsEtcdctl, runQuoinctl } from './runners.js';
-import { Running } from './running.js';
+import { CATALOG } from '../../../src/programs/ctl/catalog.ts';
+import { type Client, connect } from '../../../src/programs/exports/client.ts';
+import { MemberProcess, skipWithoutServer } from '../../support/harness/index.ts';
+import { runAsEtcdctl, runQuoinctl } from './runners.ts';
+import { Running } from './running.ts';
 
 describe('the input of quoinctl', { skip: skipWithoutServer('quoin') }, () => {
   let member: MemberProcess;

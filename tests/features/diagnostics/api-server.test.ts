@@ -15,8 +15,8 @@ import {
   TestAuthority,
   tempDir,
   tlsOptions,
-} from '../../support/harness/index.js';
-import { Collector, type Span } from './collector.js';
+} from '../../support/harness/index.ts';
+import { Collector, type Span } from './collector.ts';
 
 const program = findInPath('kube-apiserver');
 const skip = skipUnless(program !== undefined, 'kube-apiserver is not in the PATH');

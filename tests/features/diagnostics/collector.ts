@@ -1,6 +1,6 @@
 /** An OTLP collector on loopback, which decodes spans with its own description of the few fields that the tests read. */
 import * as grpc from '@grpc/grpc-js';
-import { ByteReader, decodeUtf8 } from '../../../src/base/stdx/index.js';
+import { ByteReader, decodeUtf8 } from '../../../src/base/stdx/index.ts';
 
 export interface Span {
   readonly traceId: string;

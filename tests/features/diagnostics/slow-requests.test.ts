@@ -4,9 +4,9 @@ import { spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
-import { encodeUtf8 } from '../../../src/base/stdx/index.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { postJson } from '../../support/harness/clients/gateway.js';
+import { encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { postJson } from '../../support/harness/clients/gateway.ts';
 import {
   ClusterProcess,
   encode,
@@ -21,7 +21,7 @@ import {
   skipWithoutServer,
   sleep,
   TcpRelay,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const PUT = '/etcdserverpb.KV/Put';
 const RANGE = '/etcdserverpb.KV/Range';

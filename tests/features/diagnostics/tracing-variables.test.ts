@@ -6,9 +6,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { ServerCredentials } from '@grpc/grpc-js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { eventually, MemberProcess, TestAuthority } from '../../support/harness/index.js';
-import { Collector } from './collector.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { eventually, MemberProcess, TestAuthority } from '../../support/harness/index.ts';
+import { Collector } from './collector.ts';
 
 async function tracePut(t: TestContext, env: Record<string, string>, credentials?: ServerCredentials) {
   const collector = await Collector.start(credentials);

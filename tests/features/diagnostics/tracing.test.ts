@@ -1,8 +1,8 @@
 /** Traces of a real member, received by a collector. A member exports its last spans when it stops. */
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
-import { encodeUtf8 } from '../../../src/base/stdx/index.js';
-import { connect } from '../../../src/programs/exports/client.js';
+import { encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
 import {
   ClusterProcess,
   encode,
@@ -14,8 +14,8 @@ import {
   RawClient,
   skipWithoutServer,
   versionOf,
-} from '../../support/harness/index.js';
-import { Collector, type Span } from './collector.js';
+} from '../../support/harness/index.ts';
+import { Collector, type Span } from './collector.ts';
 
 const PUT = '/etcdserverpb.KV/Put';
 const ALL = '--distributed-tracing-sampling-rate=1000000';

@@ -2,7 +2,7 @@
  * Users, roles and what they may do, as a list of calls whose outcomes are written down, one line each, so that two
  * programs can be compared and one can be held against what it must say.
  */
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 
 const ROOT = { name: 'root', password: 'secret' };
 const USER = { name: 'u', password: 'password' };

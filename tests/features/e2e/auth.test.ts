@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   eventually,
@@ -14,10 +14,10 @@ import {
   skipWithoutServer,
   sleep,
   tempDir,
-} from '../../support/harness/index.js';
-import { withMember } from '../../support/harness/with-member.js';
-import { AUTH_EXPECTED } from './auth-expected.js';
-import { AuthScenario } from './auth-scenario.js';
+} from '../../support/harness/index.ts';
+import { withMember } from '../../support/harness/with-member.ts';
+import { AUTH_EXPECTED } from './auth-expected.ts';
+import { AuthScenario } from './auth-scenario.ts';
 
 const program = programUnderTest();
 

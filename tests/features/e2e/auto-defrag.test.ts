@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { eventually, type MemberProcess, put, RawClient, revisionNow } from '../../support/harness/index.js';
-import { ctl, logs, prepare } from './autopilot-support.js';
+import { eventually, type MemberProcess, put, RawClient, revisionNow } from '../../support/harness/index.ts';
+import { ctl, logs, prepare } from './autopilot-support.ts';
 
 const MIB = 1024 * 1024;
 const fileBytes = ({ dataDir }: MemberProcess, name = 'db'): number =>

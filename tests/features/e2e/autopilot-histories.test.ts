@@ -10,7 +10,7 @@ import {
   REPOSITORY_ROOT,
   runCommand,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 import {
   conditionOf,
   copiesOf,
@@ -21,7 +21,7 @@ import {
   loseDisk,
   prepare,
   settled,
-} from './autopilot-support.js';
+} from './autopilot-support.ts';
 
 type Three = [MemberProcess, MemberProcess, MemberProcess];
 

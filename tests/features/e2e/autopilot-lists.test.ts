@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { MemberProcess, tempDir } from '../../support/harness/index.js';
-import { copiesOf, ctl, logs, settled } from './autopilot-support.js';
+import { MemberProcess, tempDir } from '../../support/harness/index.ts';
+import { copiesOf, ctl, logs, settled } from './autopilot-support.ts';
 
 const fileOf = (member: MemberProcess): string => join(member.dataDir, '..', `${member.name}.yml`);
 

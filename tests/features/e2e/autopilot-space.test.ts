@@ -9,8 +9,8 @@ import {
   outcome,
   RawClient,
   revisionNow,
-} from '../../support/harness/index.js';
-import { ctl, logs, prepare } from './autopilot-support.js';
+} from '../../support/harness/index.ts';
+import { ctl, logs, prepare } from './autopilot-support.ts';
 
 const QUOTA_BYTES = 24 * 1024 * 1024;
 const QUOTA = `--quota-backend-bytes=${QUOTA_BYTES}`;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { type Condition, parseReport, REPORT_HEADER } from '../../../src/member/lifecycle/index.js';
+import { type Condition, parseReport, REPORT_HEADER } from '../../../src/member/lifecycle/index.ts';
 import {
   type ClusterOptions,
   ClusterProcess,
@@ -14,7 +14,7 @@ import {
   REPOSITORY_ROOT,
   runCommand,
   type TlsAccess,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 export const FAST = ['--heartbeat-interval=50', '--election-timeout=400'];
 

@@ -11,8 +11,8 @@ import {
   skipWithoutServer,
   TestAuthority,
   tempDir,
-} from '../../support/harness/index.js';
-import { copiesOf, ctl, FAST, listedBy, logs, loseDisk, prepare, settled } from './autopilot-support.js';
+} from '../../support/harness/index.ts';
+import { copiesOf, ctl, FAST, listedBy, logs, loseDisk, prepare, settled } from './autopilot-support.ts';
 
 const flags = ['--autopilot'];
 const ROOT = '--user=root:secret';

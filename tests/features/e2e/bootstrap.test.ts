@@ -18,7 +18,7 @@ import {
   RawClient,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);

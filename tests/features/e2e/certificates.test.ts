@@ -19,7 +19,7 @@ import {
   TestAuthority,
   tempDir,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const HOUR_MS = 3_600_000;

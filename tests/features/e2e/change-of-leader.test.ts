@@ -1,8 +1,8 @@
 /** Writes while the leader changes, or is missing. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Status } from '../../../src/rpc/transport/index.js';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { Status } from '../../../src/rpc/transport/index.ts';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   eventually,
@@ -10,7 +10,7 @@ import {
   skipWithoutServer,
   sleep,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);

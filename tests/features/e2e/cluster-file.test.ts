@@ -13,7 +13,7 @@ import {
   newClusterFile,
   parseClusterFile,
   rootPasswordOf,
-} from '../../../src/host/cluster-file/index.js';
+} from '../../../src/host/cluster-file/index.ts';
 import {
   type CommandOptions,
   eventually,
@@ -21,7 +21,7 @@ import {
   REPOSITORY_ROOT,
   runCommand,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const run = (tool: string, words: readonly string[], options?: CommandOptions) =>
   runCommand(join(REPOSITORY_ROOT, 'bin', tool), words, options);

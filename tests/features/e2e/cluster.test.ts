@@ -19,7 +19,7 @@ import {
   revisionNow,
   revisionOf,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 

@@ -7,9 +7,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { ConfigError } from '../../../src/host/config/config-error.js';
-import { parseConfigFile } from '../../../src/host/config/config-file.js';
-import { readServerConfig, type ServerConfig } from '../../../src/host/config/server-config.js';
+import { ConfigError } from '../../../src/host/config/config-error.ts';
+import { parseConfigFile } from '../../../src/host/config/config-file.ts';
+import { readServerConfig, type ServerConfig } from '../../../src/host/config/server-config.ts';
 import {
   findServer,
   freePort,
@@ -19,7 +19,7 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const folder = tempDir('configuration');
 const path = join(folder, 'etcd.yml');

@@ -11,7 +11,7 @@ import {
   RawClient,
   revisionOf,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const WORKERS = 12;

@@ -14,8 +14,8 @@ import {
   REPOSITORY_ROOT,
   skipUnless,
   tempDir,
-} from '../../support/harness/index.js';
-import { fails } from '../backup/support.js';
+} from '../../support/harness/index.ts';
+import { fails } from '../backup/support.ts';
 
 const KEYS = 40;
 const sh = (command: string, cwd: string) => execSync(command, { cwd, stdio: 'pipe' });

@@ -16,8 +16,8 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
-import { skipWithoutNamespaces } from './namespaces.js';
+} from '../../support/harness/index.ts';
+import { skipWithoutNamespaces } from './namespaces.ts';
 
 const skip = skipWithoutServer('quoin');
 const onLinux = skip || (process.platform === 'linux' ? false : 'abstract sockets are a thing of Linux');

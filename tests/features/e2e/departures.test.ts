@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { describe, type TestContext, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
-import { CONDITION_PATH } from '../../../src/rpc/wire/index.js';
+import { CONDITION_PATH } from '../../../src/rpc/wire/index.ts';
 import {
   ClusterProcess,
   call,
@@ -17,7 +17,7 @@ import {
   RawClient,
   sleep,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const [DATA, HEADERS, RST_STREAM, SETTINGS] = [0, 1, 3, 4];
 const [END_STREAM, END_HEADERS, CANCEL] = [1, 4, 8];

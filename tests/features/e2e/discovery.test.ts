@@ -1,7 +1,7 @@
 /** Three members find one another by keys in another cluster, which asks for a name and speaks TLS. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 import {
   channelCredentials,
   freePort,
@@ -10,7 +10,7 @@ import {
   skipWithoutServer,
   TestAuthority,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 describe('discovery by another cluster', {
   skip: skipWithoutServer('quoin') || skipWithoutServer(programUnderTest()),

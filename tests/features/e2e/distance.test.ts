@@ -15,7 +15,7 @@ import {
   skipWithoutServer,
   TcpRelay,
   withLatency,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const skip = skipWithoutServer('quoin');
 const SIZE = 3;

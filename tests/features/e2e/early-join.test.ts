@@ -1,6 +1,6 @@
 /** A cluster agrees on its first version only when all members answer. */
 import { test } from 'node:test';
-import { ClusterProcess, skipWithoutServer } from '../../support/harness/index.js';
+import { ClusterProcess, skipWithoutServer } from '../../support/harness/index.ts';
 
 const skip = skipWithoutServer('quoin');
 

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import * as http2 from 'node:http2';
 import * as net from 'node:net';
 import { test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
-import { ClusterProcess, eventually, findServer, skipWithoutServer } from '../../support/harness/index.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { ClusterProcess, eventually, findServer, skipWithoutServer } from '../../support/harness/index.ts';
 
 const GO_CLIENT = { 'client-api-version': '3.7', 'user-agent': 'grpc-go/1.80.0' };
 

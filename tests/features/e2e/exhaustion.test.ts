@@ -9,7 +9,7 @@ import {
   AuthRoleAddRequest,
   AuthUserAddRequest,
   AuthUserGrantRoleRequest,
-} from '../../../src/rpc/wire/index.js';
+} from '../../../src/rpc/wire/index.ts';
 import {
   encode,
   eventually,
@@ -18,7 +18,7 @@ import {
   RawClient,
   removeDir,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const skip = skipWithoutServer('quoin');
 const hasProc = process.platform === 'linux' ? false : 'there is no /proc here';

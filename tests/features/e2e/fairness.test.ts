@@ -1,11 +1,11 @@
 /** Fair shares and rate limits on real members. `npm run test:long -- overload` puts them under load. */
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
-import { encodeUtf8 } from '../../../src/base/stdx/index.js';
-import { callUnary, encodePut, PUT_PATH, parseEndpoint } from '../../../src/clients/bench/index.js';
-import { connectForLoad } from '../../../src/programs/cmd/bench-connect.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { postJson } from '../../support/harness/clients/gateway.js';
+import { encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import { callUnary, encodePut, PUT_PATH, parseEndpoint } from '../../../src/clients/bench/index.ts';
+import { connectForLoad } from '../../../src/programs/cmd/bench-connect.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { postJson } from '../../support/harness/clients/gateway.ts';
 import {
   ClusterProcess,
   eventually,
@@ -14,7 +14,7 @@ import {
   REPOSITORY_ROOT,
   runCommand,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const TOO_MANY = 'etcdserver: too many requests';
 const ctl = (member: MemberProcess, ...words: string[]) =>

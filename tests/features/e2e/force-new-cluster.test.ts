@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connect } from '../../support/harness/clients/client.js';
+import { connect } from '../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   get,
@@ -13,7 +13,7 @@ import {
   put,
   RawClient,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 

@@ -10,9 +10,9 @@ import {
   RawClient,
   revisionNow,
   sleep,
-} from '../../support/harness/index.js';
-import { untilFound } from '../ctl/doctor/diagnosis.js';
-import { SmallDisk, withOwnMounts } from './small-disk.js';
+} from '../../support/harness/index.ts';
+import { untilFound } from '../ctl/doctor/diagnosis.ts';
+import { SmallDisk, withOwnMounts } from './small-disk.ts';
 
 function firstStart(freeBytes: number): void {
   test(`a first start with ${freeBytes} bytes left says so, and is forgotten`, async () => {

@@ -13,8 +13,8 @@ import {
   REPOSITORY_ROOT,
   TestAuthority,
   tempDir,
-} from '../../support/harness/index.js';
-import { archiveAt, archived } from '../backup/support.js';
+} from '../../support/harness/index.ts';
+import { archiveAt, archived } from '../backup/support.ts';
 
 const VALUE = randomBytes(1_000_000);
 const ROUNDS = 21;

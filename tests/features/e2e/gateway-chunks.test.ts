@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { postJson } from '../../support/harness/clients/gateway.js';
-import { eventually, httpGet, MemberProcess } from '../../support/harness/index.js';
+import { postJson } from '../../support/harness/clients/gateway.ts';
+import { eventually, httpGet, MemberProcess } from '../../support/harness/index.ts';
 
 const MIB = 1024 * 1024;
 const base64 = (text: string): string => Buffer.from(text).toString('base64');

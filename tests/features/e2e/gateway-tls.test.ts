@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { WebSocket } from 'ws';
-import { errorBody } from '../../support/fixtures/api/gateway-errors.js';
-import { post, postJson } from '../../support/harness/clients/gateway.js';
+import { errorBody } from '../../support/fixtures/api/gateway-errors.ts';
+import { post, postJson } from '../../support/harness/clients/gateway.ts';
 import {
   MemberProcess,
   programUnderTest,
   skipWithoutServer,
   TestAuthority,
   tlsOptions,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 

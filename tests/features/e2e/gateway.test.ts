@@ -4,11 +4,11 @@ import { once } from 'node:events';
 import { Agent } from 'node:http';
 import { after, before, describe, test } from 'node:test';
 import { WebSocket } from 'ws';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { RPC_METHODS } from '../../../src/rpc/wire/index.js';
-import { errorBody } from '../../support/fixtures/api/gateway-errors.js';
-import { LineStream, post, postJson } from '../../support/harness/clients/gateway.js';
-import { eventually, httpGet, MemberProcess } from '../../support/harness/index.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { RPC_METHODS } from '../../../src/rpc/wire/index.ts';
+import { errorBody } from '../../support/fixtures/api/gateway-errors.ts';
+import { LineStream, post, postJson } from '../../support/harness/clients/gateway.ts';
+import { eventually, httpGet, MemberProcess } from '../../support/harness/index.ts';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
 const BODIES = Number(process.env['QUOIN_GATEWAY_BODIES'] ?? 2000);

@@ -5,10 +5,10 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Controls } from '../../../scripts/cluster/controls.js';
-import { LocalMember } from '../../../scripts/cluster/local-member.js';
-import { readLogLine } from '../../../scripts/cluster/log-line.js';
-import { addressesOf, flagsOf, readOptions } from '../../../scripts/cluster/options.js';
+import { Controls } from '../../../scripts/cluster/controls.ts';
+import { LocalMember } from '../../../scripts/cluster/local-member.ts';
+import { readLogLine } from '../../../scripts/cluster/log-line.ts';
+import { addressesOf, flagsOf, readOptions } from '../../../scripts/cluster/options.ts';
 import {
   eventually,
   freeBasePort,
@@ -19,7 +19,7 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const DEFAULT_PORT = 2379;
 const SOLO_PORT = 2479;

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { openDatabase } from '../../../src/host/data-dir/database.js';
-import { NODE_CRC32 } from '../../../src/host/node/checksum.js';
-import { NodeDisk } from '../../../src/host/node/fs/disk.js';
-import { Store } from '../../../src/store/mvcc/index.js';
-import { IndexImageFile } from '../../../src/store/storage/index.js';
-import { get, MemberProcess, put, RawClient } from '../../support/harness/index.js';
+import { openDatabase } from '../../../src/host/data-dir/database.ts';
+import { NODE_CRC32 } from '../../../src/host/node/checksum.ts';
+import { NodeDisk } from '../../../src/host/node/fs/disk.ts';
+import { Store } from '../../../src/store/mvcc/index.ts';
+import { IndexImageFile } from '../../../src/store/storage/index.ts';
+import { get, MemberProcess, put, RawClient } from '../../support/harness/index.ts';
 
 /** What a member writes once its store is large. */
 async function writeImage(memberDir: string): Promise<void> {

@@ -1,7 +1,7 @@
 /** Learners in a new cluster, where etcd's protocol alone would allow less than release 0.1 did. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connect } from '../../support/harness/clients/client.js';
+import { connect } from '../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   channelCredentials,
@@ -10,7 +10,7 @@ import {
   httpGet,
   skipWithoutServer,
   TestAuthority,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const options = { skip: skipWithoutServer('quoin') };
 const LENIENT = '--strict-reconfig-check=false';

@@ -1,13 +1,13 @@
 /** Leases on real processes. tests/simulated/scenarios checks when they expire, and `npm run test:long -- leases` keeps tens of thousands alive. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connect } from '../../support/harness/clients/client.js';
+import { connect } from '../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   eventually,
   programUnderTest,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);

@@ -15,7 +15,7 @@ import {
   revisionNow,
   skipWithoutServer,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 

@@ -12,7 +12,7 @@ import {
   REPOSITORY_ROOT,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 interface Run {
   readonly child: ChildProcess;
@@ -21,7 +21,7 @@ interface Run {
 }
 
 function run(args: readonly string[]): Run {
-  const main = join(REPOSITORY_ROOT, 'dist', 'scripts', 'cluster', 'main.js');
+  const main = join(REPOSITORY_ROOT, 'scripts/cluster/main.ts');
   const child = spawn(process.execPath, [main, ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   let ended: NodeJS.Signals | number | undefined;

@@ -3,10 +3,10 @@
  * compared and one can be held against what it must say. Calls may go through different members of a cluster.
  */
 import assert from 'node:assert/strict';
-import type { KeyValue, LeaderKey, LeaderResponse, ResponseHeader } from '../../../src/rpc/wire/index.js';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
-import type { RpcStream } from '../../support/harness/clients/stream.js';
-import { eventually, sleep, WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
+import type { KeyValue, LeaderKey, LeaderResponse, ResponseHeader } from '../../../src/rpc/wire/index.ts';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
+import type { RpcStream } from '../../support/harness/clients/stream.ts';
+import { eventually, sleep, WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
 
 const ROOT = { name: 'root', password: 'secret' };
 const USER = { name: 'u', password: 'password' };

@@ -2,17 +2,17 @@
 import assert from 'node:assert/strict';
 import { type ClientHttp2Session, connect as http2Connect } from 'node:http2';
 import { after, before, describe, test } from 'node:test';
-import { encodeUtf8 } from '../../../src/base/stdx/index.js';
-import { LockRequest } from '../../../src/rpc/wire/index.js';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import { LockRequest } from '../../../src/rpc/wire/index.ts';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   eventually,
   MemberProcess,
   programUnderTest,
   skipWithoutServer,
-} from '../../support/harness/index.js';
-import { LocksScenario } from './locks-scenario.js';
+} from '../../support/harness/index.ts';
+import { LocksScenario } from './locks-scenario.ts';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);

@@ -1,7 +1,7 @@
 /** The log of a member as operators, their alerts and their pipelines read it: etcd's fields and etcd's words. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   eventually,
@@ -9,7 +9,7 @@ import {
   removeDir,
   skipWithoutServer,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const QUOTA_BYTES = 2 * 1024 * 1024;
 const SECRET = 'not for the log';

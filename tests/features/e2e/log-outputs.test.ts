@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { eventually, MemberProcess, tempDir } from '../../support/harness/index.js';
+import { eventually, MemberProcess, tempDir } from '../../support/harness/index.ts';
 
 test("the journal gets each line's priority, and a file the mode that the umask allows", async (t) => {
   const [log, other] = ['member.log', 'other'].map((name) => join(tempDir('log'), name)) as [string, string];

@@ -8,8 +8,8 @@ import {
   MemberProcess,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
-import { ctl, logs, loseDisk, prepare, settled } from './autopilot-support.js';
+} from '../../support/harness/index.ts';
+import { ctl, logs, loseDisk, prepare, settled } from './autopilot-support.ts';
 
 test('a member that lost its disk waits for silent peers, and then refuses its old id', async (t) => {
   const cluster = await prepare(t);

@@ -2,7 +2,7 @@
  * Alarms and upkeep as a list of calls whose outcomes are written down, one line each, so that two programs can be
  * compared. Sizes are not among them: the programs' files differ.
  */
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 
 const NOSPACE = 1;
 const CORRUPT = 2;

@@ -4,10 +4,10 @@ import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
-import { eventually, MemberProcess, skipUnless, tempDir } from '../../support/harness/index.js';
-import { metricOf } from '../backup/support.js';
-import { codesOf, doctor, untilFound } from '../ctl/doctor/diagnosis.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { eventually, MemberProcess, skipUnless, tempDir } from '../../support/harness/index.ts';
+import { metricOf } from '../backup/support.ts';
+import { codesOf, doctor, untilFound } from '../ctl/doctor/diagnosis.ts';
 
 const SUSTAINED = 'quoin_anonymous_memory_sustained_bytes';
 

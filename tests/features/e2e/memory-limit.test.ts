@@ -11,9 +11,9 @@ import {
   RawClient,
   revisionNow,
   tempDir,
-} from '../../support/harness/index.js';
-import { untilFound } from '../ctl/doctor/diagnosis.js';
-import { conditionOf, ctl, listedBy, logs, loseDisk, prepare, settled } from './autopilot-support.js';
+} from '../../support/harness/index.ts';
+import { untilFound } from '../ctl/doctor/diagnosis.ts';
+import { conditionOf, ctl, listedBy, logs, loseDisk, prepare, settled } from './autopilot-support.ts';
 
 /** The data may take a quarter of this, which about 7,000 of the keys below fill. */
 const SMALL_MIB = 32;

@@ -5,11 +5,11 @@ import { readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { connect as connectSocket, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { leakConnections, leakLeases, leakWatchers } from '../../../bench/leaks.js';
-import { heapWantedFor } from '../../../src/base/memory/index.js';
-import { call, type LoadConnection, PUT, parseEndpoint } from '../../../src/clients/bench/index.js';
-import { connectForLoad } from '../../../src/programs/cmd/bench-connect.js';
-import { startServer } from '../../../src/programs/exports/server.js';
+import { leakConnections, leakLeases, leakWatchers } from '../../../bench/leaks.ts';
+import { heapWantedFor } from '../../../src/base/memory/index.ts';
+import { call, type LoadConnection, PUT, parseEndpoint } from '../../../src/clients/bench/index.ts';
+import { connectForLoad } from '../../../src/programs/cmd/bench-connect.ts';
+import { startServer } from '../../../src/programs/exports/server.ts';
 import {
   ClusterProcess,
   eventually,
@@ -20,9 +20,9 @@ import {
   removeDir,
   skipUnless,
   tempDir,
-} from '../../support/harness/index.js';
-import { succeeds } from '../backup/support.js';
-import { run } from '../ctl/doctor/diagnosis.js';
+} from '../../support/harness/index.ts';
+import { succeeds } from '../backup/support.ts';
+import { run } from '../ctl/doctor/diagnosis.ts';
 
 const ENDLESS = Number.POSITIVE_INFINITY;
 const CAN_EXECUTE = process.platform === 'linux';

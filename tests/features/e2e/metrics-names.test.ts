@@ -1,7 +1,7 @@
 /** Dashboards and alerts ask for etcd's metrics by name: those of 3.5, and what came with 3.6 and 3.7. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connect } from '../../support/harness/clients/client.js';
+import { connect } from '../../support/harness/clients/client.ts';
 import {
   eventually,
   httpGet,
@@ -11,7 +11,7 @@ import {
   parseMetrics,
   removeDir,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 /** Without a prefix: `etcd_`. */
 const NAMES = `

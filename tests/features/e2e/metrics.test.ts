@@ -18,7 +18,7 @@ import {
   remove,
   removeDir,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const PUTS = 200;
 

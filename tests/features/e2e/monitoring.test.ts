@@ -8,7 +8,7 @@ import {
   MemberProcess,
   programUnderTest,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 

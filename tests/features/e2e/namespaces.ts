@@ -1,6 +1,6 @@
 /** Namespaces of Linux: a machine within the machine, as a container is. */
 import { spawnSync } from 'node:child_process';
-import { skipUnless } from '../../support/harness/index.js';
+import { skipUnless } from '../../support/harness/index.ts';
 
 /** Why a test that runs `unshare` with these options must be skipped; `false` if it can run. */
 export function skipWithoutNamespaces(...options: readonly string[]): string | false {

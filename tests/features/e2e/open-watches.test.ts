@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { type TestContext, test } from 'node:test';
-import { connectRpc } from '../../../src/host/node/client/rpc-client.js';
-import { WatchSession } from '../../../src/programs/ctl/watch-session.js';
-import { type Client, connect } from '../../../src/programs/exports/client.js';
-import { startServer } from '../../../src/programs/exports/server.js';
-import { LineStream, post } from '../../support/harness/clients/gateway.js';
-import { eventually, findEtcdProgram, skipWithoutServer } from '../../support/harness/index.js';
-import { ProxyProcess } from '../proxy/proxy-process.js';
+import { connectRpc } from '../../../src/host/node/client/rpc-client.ts';
+import { WatchSession } from '../../../src/programs/ctl/watch-session.ts';
+import { type Client, connect } from '../../../src/programs/exports/client.ts';
+import { startServer } from '../../../src/programs/exports/server.ts';
+import { LineStream, post } from '../../support/harness/clients/gateway.ts';
+import { eventually, findEtcdProgram, skipWithoutServer } from '../../support/harness/index.ts';
+import { ProxyProcess } from '../proxy/proxy-process.ts';
 
 const OPTIONS = { skip: skipWithoutServer('quoin'), timeout: 120_000 };
 const etcdctl = findEtcdProgram('etcdctl');

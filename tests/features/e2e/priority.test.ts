@@ -1,7 +1,7 @@
 /** Real processes: the leadership goes where the priorities want it, unnoticed by clients. The scenarios have the times. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
+import { connect } from '../../../src/programs/exports/client.ts';
 import {
   ClusterProcess,
   encode,
@@ -11,7 +11,7 @@ import {
   skipWithoutServer,
   sleep,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 /** A stall of a busy machine restarts the probation, and a failed transfer adds a pause. */
 const HANDOVER_TIMEOUT_MS = 120_000;

@@ -1,7 +1,7 @@
 /** The storage quota, alarms and upkeep against members as processes of their own. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   eventually,
@@ -9,9 +9,9 @@ import {
   MemberProcess,
   programUnderTest,
   skipWithoutServer,
-} from '../../support/harness/index.js';
-import { MAINTENANCE_EXPECTED } from './maintenance-expected.js';
-import { MaintenanceScenario } from './maintenance-scenario.js';
+} from '../../support/harness/index.ts';
+import { MAINTENANCE_EXPECTED } from './maintenance-expected.ts';
+import { MaintenanceScenario } from './maintenance-scenario.ts';
 
 const program = programUnderTest();
 const QUOTA_BYTES = 2 * 1024 * 1024;

@@ -9,8 +9,8 @@ import {
   REPOSITORY_ROOT,
   runCommand,
   tempDir,
-} from '../../support/harness/index.js';
-import { ctl, logs, loseDisk, prepare, settled } from './autopilot-support.js';
+} from '../../support/harness/index.ts';
+import { ctl, logs, loseDisk, prepare, settled } from './autopilot-support.ts';
 
 const valueAt = (member: MemberProcess): Promise<string> =>
   eventually(() => ctl(member, 'get', 'key', '--print-value-only'));

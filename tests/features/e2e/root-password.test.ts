@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { parseConfigFile } from '../../../src/host/config/config-file.js';
-import { readServerConfig } from '../../../src/host/config/server-config.js';
-import { eventually, type MemberProcess, tempDir } from '../../support/harness/index.js';
-import { ctl, logs, loseDisk, prepare } from './autopilot-support.js';
+import { parseConfigFile } from '../../../src/host/config/config-file.ts';
+import { readServerConfig } from '../../../src/host/config/server-config.ts';
+import { eventually, type MemberProcess, tempDir } from '../../support/harness/index.ts';
+import { ctl, logs, loseDisk, prepare } from './autopilot-support.ts';
 
 const PASSWORD = 'correct horse';
 const AS_ROOT = `--user=root:${PASSWORD}`;

@@ -12,7 +12,7 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 test('a server that is started as etcd has that name, and its member/snap/db restores', {
   skip: skipWithoutServer('quoin'),

@@ -10,7 +10,7 @@ import {
   skipUnless,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program) || skipUnless(process.platform === 'linux', 'systemd is for Linux');

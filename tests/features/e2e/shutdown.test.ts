@@ -1,16 +1,16 @@
 /** A member of three that is stopped while calls are open that would never end by themselves. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Status } from '../../../src/rpc/transport/index.js';
-import { connect } from '../../support/harness/clients/client.js';
-import { LineStream, post } from '../../support/harness/clients/gateway.js';
+import { Status } from '../../../src/rpc/transport/index.ts';
+import { connect } from '../../support/harness/clients/client.ts';
+import { LineStream, post } from '../../support/harness/clients/gateway.ts';
 import {
   ClusterProcess,
   eventually,
   MemberProcess,
   programUnderTest,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);

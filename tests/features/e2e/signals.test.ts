@@ -15,8 +15,8 @@ import {
   skipUnless,
   skipWithoutServer,
   sleep,
-} from '../../support/harness/index.js';
-import { withMember } from '../../support/harness/with-member.js';
+} from '../../support/harness/index.ts';
+import { withMember } from '../../support/harness/with-member.ts';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);

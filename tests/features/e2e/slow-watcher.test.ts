@@ -12,7 +12,7 @@ import {
   RawClient,
   type RawStream,
   skipWithoutServer,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const PUTS = 1500;

@@ -5,8 +5,8 @@ import { closeSync, mkdirSync, openSync, rmSync, statSync, truncateSync, writeSy
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { skipWithoutServer, tempDir } from '../../support/harness/index.js';
-import { skipWithoutNamespaces } from './namespaces.js';
+import { skipWithoutServer, tempDir } from '../../support/harness/index.ts';
+import { skipWithoutNamespaces } from './namespaces.ts';
 
 /** A disk of its own, with a file that takes the room. */
 export class SmallDisk {

@@ -15,7 +15,7 @@ import {
   RawClient,
   skipWithoutServer,
   sleep,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const isEtcd = program === 'etcd';

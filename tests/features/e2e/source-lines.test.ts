@@ -10,7 +10,7 @@ import {
   skipWithoutServer,
   tempDir,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const skip = skipWithoutServer('quoin');
 const SOURCE = join(REPOSITORY_ROOT, 'src');

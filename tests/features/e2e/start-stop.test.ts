@@ -21,8 +21,8 @@ import {
   skipWithoutServer,
   tempDir,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
-import { withMember } from '../../support/harness/with-member.js';
+} from '../../support/harness/index.ts';
+import { withMember } from '../../support/harness/with-member.ts';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { REPOSITORY_ROOT, removeDir, runCommand, tempDir } from '../../support/harness/index.js';
+import { REPOSITORY_ROOT, removeDir, runCommand, tempDir } from '../../support/harness/index.ts';
 
 /** Prints, for each script that came with compiled code, whether V8 took that code. */
 const WITNESS = `

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { shellWord } from '../../../src/base/stdx/index.js';
+import { shellWord } from '../../../src/base/stdx/index.ts';
 import {
   eventually,
   findInPath,
@@ -15,7 +15,7 @@ import {
   skipUnless,
   tempDir,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const skip = skipUnless(
   process.platform === 'linux' && findInPath('script') !== undefined,

@@ -1,7 +1,7 @@
 /** A quota below the size of the volume raises NOSPACE before the volume is full, unless that would stop a cluster needlessly. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { SMALL_COMMIT_INTERVAL_MS } from '../../../src/member/server/limits.js';
+import { SMALL_COMMIT_INTERVAL_MS } from '../../../src/member/server/limits.ts';
 import {
   ClusterProcess,
   call,
@@ -12,9 +12,9 @@ import {
   revisionNow,
   sleep,
   tempDir,
-} from '../../support/harness/index.js';
-import { run } from '../ctl/doctor/diagnosis.js';
-import { SmallDisk, withOwnMounts } from './small-disk.js';
+} from '../../support/harness/index.ts';
+import { run } from '../ctl/doctor/diagnosis.ts';
+import { SmallDisk, withOwnMounts } from './small-disk.ts';
 
 const MIB = 2 ** 20;
 const QUOTA = `--quota-backend-bytes=${16 * MIB}`;

@@ -14,7 +14,7 @@ import {
   skipWithoutServer,
   TestAuthority,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 

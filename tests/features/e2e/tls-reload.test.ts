@@ -7,7 +7,7 @@ import { copyFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { connect as connectByTls } from 'node:tls';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 import {
   type CertificateFiles,
   ClusterProcess,
@@ -22,7 +22,7 @@ import {
   tempDir,
   tlsOptions,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const REFUSED_MS = 2000;
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect as connectByTls } from 'node:tls';
 import { WebSocket } from 'ws';
-import { connect } from '../../support/harness/clients/client.js';
+import { connect } from '../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   channelCredentials,
@@ -19,7 +19,7 @@ import {
   TestAuthority,
   type TlsAccess,
   tlsOptions,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const CLOSED = /closed the connections of a revoked certificate/;
 const countOf = (pattern: RegExp, log: string): number => log.split(pattern).length - 1;

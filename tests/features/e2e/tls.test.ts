@@ -10,7 +10,7 @@ import { connect as connectPlain } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { type ConnectionOptions, connect as connectByTls, type TLSSocket } from 'node:tls';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../support/harness/clients/client.ts';
 import {
   type CertificateFiles,
   channelCredentials,
@@ -25,7 +25,7 @@ import {
   tempDir,
   tlsOptions,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const program = programUnderTest();
 const isQuoin = program === 'quoin';

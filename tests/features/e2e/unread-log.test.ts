@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AuthRoleAddRequest } from '../../../src/rpc/wire/index.js';
+import { AuthRoleAddRequest } from '../../../src/rpc/wire/index.ts';
 import {
   eventually,
   httpGet,
@@ -9,7 +9,7 @@ import {
   RawClient,
   skipWithoutServer,
   UnreadOutput,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const skip = skipWithoutServer('quoin') || (process.platform === 'linux' ? false : 'there is no /proc here');
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { MemberProcess, put, RawClient, skipWithoutServer } from '../../support/harness/index.js';
+import { MemberProcess, put, RawClient, skipWithoutServer } from '../../support/harness/index.ts';
 
 test("the database holds none of the process's freed memory", {
   skip: skipWithoutServer('quoin'),

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2';
 import { test } from 'node:test';
-import { PutRequest, RangeRequest } from '../../../src/rpc/wire/index.js';
-import { ClusterProcess, eventually, httpGet, skipWithoutServer } from '../../support/harness/index.js';
-import { ProxyProcess } from '../proxy/proxy-process.js';
+import { PutRequest, RangeRequest } from '../../../src/rpc/wire/index.ts';
+import { ClusterProcess, eventually, httpGet, skipWithoutServer } from '../../support/harness/index.ts';
+import { ProxyProcess } from '../proxy/proxy-process.ts';
 
 const KEY = Buffer.from('k');
 const PUT = PutRequest.toBytes(PutRequest.create({ key: KEY }));

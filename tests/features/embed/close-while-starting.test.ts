@@ -1,10 +1,10 @@
 /** A server may end before it has ever served, as a member does that learns of its removal when it starts. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readServerConfig } from '../../../src/host/config/server-config.js';
-import { openInMemory } from '../../../src/host/embed/memory-storage.js';
-import { Server } from '../../../src/host/embed/server.js';
-import { eventually, freePort } from '../../support/harness/index.js';
+import { readServerConfig } from '../../../src/host/config/server-config.ts';
+import { openInMemory } from '../../../src/host/embed/memory-storage.ts';
+import { Server } from '../../../src/host/embed/server.ts';
+import { eventually, freePort } from '../../support/harness/index.ts';
 
 test('closing a server that waits for other members also ends its start', { timeout: 10_000 }, async () => {
   const [client, own, absent] = [await freePort(), await freePort(), await freePort()];

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { freePort, REPOSITORY_ROOT, removeDir, runCommand, tempDir } from '../../support/harness/index.js';
+import { freePort, REPOSITORY_ROOT, removeDir, runCommand, tempDir } from '../../support/harness/index.ts';
 
 const FACES: Readonly<Record<string, string>> = {
   quoin: 'server',
@@ -22,7 +22,7 @@ async function runnable(example: string): Promise<string> {
   const [clients, peers] = [await freePort(), await freePort()];
   return example
     .replace(/from '(quoin[^']*)'/g, (_, name: string) => {
-      const file = join(REPOSITORY_ROOT, 'dist/src/programs/exports', `${FACES[name]}.js`);
+      const file = join(REPOSITORY_ROOT, 'src/programs/exports', `${FACES[name]}.ts`);
       return `from '${pathToFileURL(file).href}'`;
     })
     .replaceAll('12379', String(clients))

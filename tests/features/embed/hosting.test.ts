@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { connect } from '../../../src/programs/exports/client.js';
-import { startServer } from '../../../src/programs/exports/server.js';
-import { freePort, REPOSITORY_ROOT, removeDir, runCommand, tempDir } from '../../support/harness/index.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { startServer } from '../../../src/programs/exports/server.ts';
+import { freePort, REPOSITORY_ROOT, removeDir, runCommand, tempDir } from '../../support/harness/index.ts';
 
 const BOUNDED = { timeout: 60_000 };
 

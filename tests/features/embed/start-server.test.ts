@@ -4,9 +4,9 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
-import { ConfigError, startServer } from '../../../src/programs/exports/server.js';
-import { eventually, freePort, removeDir, tempDir } from '../../support/harness/index.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { ConfigError, startServer } from '../../../src/programs/exports/server.ts';
+import { eventually, freePort, removeDir, tempDir } from '../../support/harness/index.ts';
 
 async function withFolder(use: (folder: string) => Promise<void>): Promise<void> {
   const folder = tempDir('embed');

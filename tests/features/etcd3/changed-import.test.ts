@@ -3,10 +3,12 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { startServer } from '../../../src/programs/exports/server.js';
-import { REPOSITORY_ROOT, runCommand, WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
+import { startServer } from '../../../src/programs/exports/server.ts';
+import { REPOSITORY_ROOT, runCommand, WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
 
-const BUILT = join(REPOSITORY_ROOT, 'dist/tests/features/etcd3');
+const SOURCE = join(import.meta.dirname, 'program.ts');
+/** A package can import itself by its name, so the changed programs are in the checkout. */
+const DIST = join(REPOSITORY_ROOT, 'dist');
 
 /** The file's text with another import. */
 function changed(path: string, to: string): string {
@@ -33,11 +35,10 @@ async function printed(program: string, ...words: string[]): Promise<string> {
 }
 
 test('it prints the same', async () => {
-  const program = join(BUILT, `program-${process.pid}.js`);
-  // A package can import itself by its name.
-  writeFileSync(program, changed(join(BUILT, 'program.js'), 'quoin/etcd3'));
+  const program = join(DIST, `program-${process.pid}.ts`);
+  writeFileSync(program, changed(SOURCE, 'quoin/etcd3'));
   try {
-    const expected = await printed(join(BUILT, 'program.js'), 'exit');
+    const expected = await printed(SOURCE, 'exit');
     assert.match(expected, /foo is bar\n[\s\S]*called KV range\nmocked\n$/);
     assert.equal(await printed(program), expected);
   } finally {
@@ -46,12 +47,21 @@ test('it prints the same', async () => {
 });
 
 test('its types fit', async () => {
-  const program = join(BUILT, `program-${process.pid}.mts`);
-  const source = join(REPOSITORY_ROOT, 'tests/features/etcd3/program.ts');
-  writeFileSync(program, changed(source, '../../../src/programs/exports/etcd3.js'));
+  const program = join(DIST, `program-${process.pid}.mts`);
+  writeFileSync(program, changed(SOURCE, '../src/programs/exports/etcd3.ts'));
   try {
     const tsc = join(REPOSITORY_ROOT, 'node_modules/typescript/bin/tsc');
-    const flags = ['--ignoreConfig', '--noEmit', '--strict', '--target', 'es2022', '--module', 'nodenext'];
+    const flags = [
+      '--ignoreConfig',
+      '--noEmit',
+      '--strict',
+      '--allowImportingTsExtensions',
+      '--skipLibCheck',
+      '--target',
+      'esnext',
+      '--module',
+      'nodenext',
+    ];
     const { code, stdout } = await runCommand(process.execPath, [tsc, ...flags, '--types', 'node', program], {
       timeoutMs: WAIT_TIMEOUT_MS,
     });

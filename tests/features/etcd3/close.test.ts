@@ -1,8 +1,8 @@
 /** Calls under way when a client is closed end with an error, and so do later ones. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ClientClosedError, Etcd3 } from '../../../src/programs/exports/etcd3.js';
-import { startServer } from '../../../src/programs/exports/server.js';
+import { ClientClosedError, Etcd3 } from '../../../src/programs/exports/etcd3.ts';
+import { startServer } from '../../../src/programs/exports/server.ts';
 
 test('a closed client leaves no call pending', async () => {
   const server = await startServer({ memory: true });

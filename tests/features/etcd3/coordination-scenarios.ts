@@ -1,7 +1,7 @@
 /** Watches, leases, locks, elections and software transactions, as {@link Scenario}s. */
 import type { Campaign, Isolation, Watcher } from 'etcd3';
-import { TcpRelay } from '../../support/harness/index.js';
-import { next, outcome, type Scenario, type Setting } from './scenarios.js';
+import { TcpRelay } from '../../support/harness/index.ts';
+import { next, outcome, type Scenario, type Setting } from './scenarios.ts';
 
 /** Resolves with the events of a watcher once there are so many changes. */
 function record(watcher: Watcher, changes: number): Promise<unknown[]> {

@@ -1,8 +1,8 @@
 /** A script with quoin/etcd3 ends when its work is done, and not before. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startServer } from '../../../src/programs/exports/server.js';
-import { REPOSITORY_ROOT, removeDir, runCommand, TestAuthority } from '../../support/harness/index.js';
+import { startServer } from '../../../src/programs/exports/server.ts';
+import { REPOSITORY_ROOT, removeDir, runCommand, TestAuthority } from '../../support/harness/index.ts';
 
 test('the process exits without close, over TLS with NODE_EXTRA_CA_CERTS and another name', {
   timeout: 60_000,

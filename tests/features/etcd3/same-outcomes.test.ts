@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as original from 'etcd3';
-import * as ours from '../../../src/programs/exports/etcd3.js';
-import { findEtcdServers, versionOf, WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
-import { COORDINATION_SCENARIOS } from './coordination-scenarios.js';
-import { KEY_SCENARIOS, type Package } from './scenarios.js';
-import { SERVICE_SCENARIOS } from './service-scenarios.js';
-import { openEtcd, openQuoin, releaseTimers, stageOn, type Target } from './stage.js';
+import * as ours from '../../../src/programs/exports/etcd3.ts';
+import { findEtcdServers, versionOf, WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
+import { COORDINATION_SCENARIOS } from './coordination-scenarios.ts';
+import { KEY_SCENARIOS, type Package } from './scenarios.ts';
+import { SERVICE_SCENARIOS } from './service-scenarios.ts';
+import { openEtcd, openQuoin, releaseTimers, stageOn, type Target } from './stage.ts';
 
 const GROUPS = { ...KEY_SCENARIOS, ...COORDINATION_SCENARIOS, ...SERVICE_SCENARIOS };
 

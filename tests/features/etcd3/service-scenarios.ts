@@ -1,5 +1,5 @@
 /** Users, the services by their messages, errors, options, and what needs no server, as {@link Scenario}s. */
-import { next, outcome, type Scenario } from './scenarios.js';
+import { next, outcome, type Scenario } from './scenarios.ts';
 
 const users: Record<string, Scenario> = {
   'a role and its permissions': async ({ client }) => {

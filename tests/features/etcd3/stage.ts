@@ -1,8 +1,8 @@
 /** Where a {@link Scenario} is run: a server, and a client of one of the packages with a few keys. */
 import { after, before } from 'node:test';
-import { startServer } from '../../../src/programs/exports/server.js';
-import { MemberProcess, removeDir, WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
-import { fill, type Package, type Scenario } from './scenarios.js';
+import { startServer } from '../../../src/programs/exports/server.ts';
+import { MemberProcess, removeDir, WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
+import { fill, type Package, type Scenario } from './scenarios.ts';
 
 const REVISIONS = new Set(['revision', 'create_revision', 'mod_revision', 'start_revision']);
 const IDS = new Set(['lease', 'ID']);

@@ -3,16 +3,16 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import * as original from 'etcd3';
-import * as ours from '../../../src/programs/exports/etcd3.js';
-import { type RunningServer, startServer } from '../../../src/programs/exports/server.js';
+import * as ours from '../../../src/programs/exports/etcd3.ts';
+import { type RunningServer, startServer } from '../../../src/programs/exports/server.ts';
 import {
   type CertificateFiles,
   removeDir,
   TestAuthority,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
-import { outcome, type Package } from './scenarios.js';
-import { releaseTimers } from './stage.js';
+} from '../../support/harness/index.ts';
+import { outcome, type Package } from './scenarios.ts';
+import { releaseTimers } from './stage.ts';
 
 releaseTimers();
 describe('etcd3 and quoin/etcd3 by TLS', () => {

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as original from 'etcd3';
-import * as ours from '../../../src/programs/exports/etcd3.js';
-import { WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
-import { next, type Package } from './scenarios.js';
-import { openQuoin, releaseTimers, stageOn } from './stage.js';
+import * as ours from '../../../src/programs/exports/etcd3.ts';
+import { WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
+import { next, type Package } from './scenarios.ts';
+import { openQuoin, releaseTimers, stageOn } from './stage.ts';
 
 const PACKAGES = { etcd3: original, 'quoin/etcd3': ours as unknown as Package };
 

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { type Browser, launch, type Page } from 'puppeteer-core';
-import { connect } from '../../../src/programs/exports/client.js';
-import { encodeScript, LabRun, randomScript } from '../../../src/simulation/lab/index.js';
-import { COURSES } from '../../../web/lab/lessons/courses.js';
-import { findInPath, MemberProcess, skipUnless, WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
-import { CONSOLE_FLAG, linkOf } from '../console/browser.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { encodeScript, LabRun, randomScript } from '../../../src/simulation/lab/index.ts';
+import { COURSES } from '../../../web/lab/lessons/courses.ts';
+import { findInPath, MemberProcess, skipUnless, WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
+import { CONSOLE_FLAG, linkOf } from '../console/browser.ts';
 
 const executablePath = findInPath('firefox-esr') ?? findInPath('firefox');
 const skip = skipUnless(executablePath !== undefined, 'there is no firefox in the PATH');

@@ -1,11 +1,11 @@
 /** The ways in which the inspector spares etcd must not change its results. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { Inspector, UsageSum } from '../../../src/admin/inspect/index.js';
-import { decodeUtf8, encodeUtf8 } from '../../../src/base/stdx/index.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import type { ChildrenResponse } from '../../../src/rpc/wire/index.js';
-import { MemberProcess, skipWithoutServer, sleep } from '../../support/harness/index.js';
+import { Inspector, UsageSum } from '../../../src/admin/inspect/index.ts';
+import { decodeUtf8, encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import type { ChildrenResponse } from '../../../src/rpc/wire/index.ts';
+import { MemberProcess, skipWithoutServer, sleep } from '../../support/harness/index.ts';
 
 const KEYS = 24_000;
 

@@ -1,9 +1,9 @@
 /** The inspection service and the commands on it, with real members. etcd must give the same results without the service. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { Inspector } from '../../../src/admin/inspect/index.js';
-import { decodeUtf8, encodeUtf8 } from '../../../src/base/stdx/index.js';
-import { connect } from '../../../src/programs/exports/client.js';
+import { Inspector } from '../../../src/admin/inspect/index.ts';
+import { decodeUtf8, encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
 import {
   ClusterProcess,
   eventually,
@@ -12,7 +12,7 @@ import {
   runCommand,
   skipWithoutServer,
   sleep,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 for (const program of ['quoin', 'etcd'] as const) {
   describe(`one ${program} member`, { skip: skipWithoutServer(program) }, () => {

@@ -1,9 +1,9 @@
 /** Shared links replay to the same event hash in Node.js and in Chromium: 200 random runs of random actions. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { decodeFragment, encodeScript, LabRun, randomScript } from '../../../src/simulation/lab/index.js';
-import { skipUnless } from '../../support/harness/index.js';
-import { LabBrowser, type LabPage, labObstacle } from './page.js';
+import { decodeFragment, encodeScript, LabRun, randomScript } from '../../../src/simulation/lab/index.ts';
+import { skipUnless } from '../../support/harness/index.ts';
+import { LabBrowser, type LabPage, labObstacle } from './page.ts';
 
 const RUNS = Number(process.env['QUOIN_LAB_RUNS'] ?? 200);
 const FIRST_SEED = Number(process.env['QUOIN_LAB_SEED'] ?? 1);

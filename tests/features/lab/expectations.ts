@@ -1,6 +1,6 @@
 /** The page's content behind each card of the guided steps: roles, terms, commit indexes and the style of boxes. */
 import assert from 'node:assert/strict';
-import type { BoxSeen, LabPage, MemberSeen } from './page.js';
+import type { BoxSeen, LabPage, MemberSeen } from './page.ts';
 
 /** Values of earlier cards with which later ones are compared. */
 export interface Memory {

@@ -5,13 +5,13 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { linksOf } from '../../support/fixtures/lab-links.js';
-import { REPOSITORY_ROOT } from '../../support/harness/index.js';
-import { LabBrowser, labObstacle } from './page.js';
+import { linksOf } from '../../support/fixtures/lab-links.ts';
+import { REPOSITORY_ROOT } from '../../support/harness/index.ts';
+import { LabBrowser, labObstacle } from './page.ts';
 
 const obstacle = labObstacle();
 const skip = obstacle ?? false;
-const SCRIPT = join(REPOSITORY_ROOT, 'scripts', 'lab-export.mjs');
+const SCRIPT = join(REPOSITORY_ROOT, 'scripts', 'lab-export.ts');
 const run = (...words: string[]) => spawnSync(process.execPath, [SCRIPT, ...words], { encoding: 'utf8' });
 
 let folder: string;

@@ -1,15 +1,15 @@
 /** A reader opens every scenario of the gallery by clicks alone, in both languages, and breaks the rules that can be. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { SCENARIOS } from '../../../web/lab/gallery/scenarios.js';
-import { eventTexts as eventsEnglish } from '../../../web/lab/i18n/en/events.js';
-import { galleryTexts as english } from '../../../web/lab/i18n/en/gallery.js';
-import { interfaceTexts as interfaceEnglish } from '../../../web/lab/i18n/en/interface.js';
-import { eventTexts as eventsChinese } from '../../../web/lab/i18n/zh-cn/events.js';
-import { galleryTexts as chinese } from '../../../web/lab/i18n/zh-cn/gallery.js';
-import { interfaceTexts as interfaceChinese } from '../../../web/lab/i18n/zh-cn/interface.js';
-import { eventually, skipUnless, WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
-import { LabBrowser, type LabPage, type Language, labObstacle } from './page.js';
+import { SCENARIOS } from '../../../web/lab/gallery/scenarios.ts';
+import { eventTexts as eventsEnglish } from '../../../web/lab/i18n/en/events.ts';
+import { galleryTexts as english } from '../../../web/lab/i18n/en/gallery.ts';
+import { interfaceTexts as interfaceEnglish } from '../../../web/lab/i18n/en/interface.ts';
+import { eventTexts as eventsChinese } from '../../../web/lab/i18n/zh-cn/events.ts';
+import { galleryTexts as chinese } from '../../../web/lab/i18n/zh-cn/gallery.ts';
+import { interfaceTexts as interfaceChinese } from '../../../web/lab/i18n/zh-cn/interface.ts';
+import { eventually, skipUnless, WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
+import { LabBrowser, type LabPage, type Language, labObstacle } from './page.ts';
 
 const obstacle = labObstacle();
 const skip = skipUnless(obstacle === undefined, obstacle ?? '');

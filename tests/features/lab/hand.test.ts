@@ -1,8 +1,8 @@
 /** The Lab under a real hand: slow presses on a running cluster, double clicks, a finger and the keyboard. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { eventually, skipUnless } from '../../support/harness/index.js';
-import { LabBrowser, type LabOptions, type LabPage, labObstacle } from './page.js';
+import { eventually, skipUnless } from '../../support/harness/index.ts';
+import { LabBrowser, type LabOptions, type LabPage, labObstacle } from './page.ts';
 
 const obstacle = labObstacle();
 const skip = skipUnless(obstacle === undefined, obstacle ?? '');

@@ -5,9 +5,9 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { encodeSimLink } from '../../../src/simulation/lab/index.js';
-import { eventually, REPOSITORY_ROOT } from '../../support/harness/index.js';
-import { LabBrowser, type LabPage, labObstacle } from './page.js';
+import { encodeSimLink } from '../../../src/simulation/lab/index.ts';
+import { eventually, REPOSITORY_ROOT } from '../../support/harness/index.ts';
+import { LabBrowser, type LabPage, labObstacle } from './page.ts';
 
 /** Most of it is the member's own code. The limit catches a library that gets in by mistake. */
 const BUNDLE_BYTES_MAX = 485_000;

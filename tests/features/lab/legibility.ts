@@ -1,5 +1,5 @@
 /** Measures the texts of the stage and the logs as the browser has drawn them. */
-import type { LabPage } from './page.js';
+import type { LabPage } from './page.ts';
 
 const PIXELS_MIN = 10.5;
 

@@ -1,12 +1,12 @@
 /** A lecturer walks through all guided steps with one key, in both languages, and the room sees what the captions say. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { lessonTexts as english } from '../../../web/lab/i18n/en/lessons.js';
-import { lessonTexts as chinese } from '../../../web/lab/i18n/zh-cn/lessons.js';
-import { COURSES } from '../../../web/lab/lessons/courses.js';
-import { skipUnless } from '../../support/harness/index.js';
-import { EXPECTATIONS, type Memory } from './expectations.js';
-import { LabBrowser, type LabPage, type Language, labObstacle } from './page.js';
+import { lessonTexts as english } from '../../../web/lab/i18n/en/lessons.ts';
+import { lessonTexts as chinese } from '../../../web/lab/i18n/zh-cn/lessons.ts';
+import { COURSES } from '../../../web/lab/lessons/courses.ts';
+import { skipUnless } from '../../support/harness/index.ts';
+import { EXPECTATIONS, type Memory } from './expectations.ts';
+import { LabBrowser, type LabPage, type Language, labObstacle } from './page.ts';
 
 const PRESSES_MAX = 32;
 const obstacle = labObstacle();

@@ -1,12 +1,12 @@
 /** Links of other releases, on the page that a real member serves. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { encodeSimLink } from '../../../src/simulation/lab/index.js';
-import { simulate } from '../../../src/simulation/sim/index.js';
-import { environment } from '../../simulated/sim/environment.js';
-import { fragmentOf, linksOf } from '../../support/fixtures/lab-links.js';
-import { eventually, MemberProcess, skipUnless } from '../../support/harness/index.js';
-import { LabBrowser, type LabPage, type Language, labObstacle } from './page.js';
+import { encodeSimLink } from '../../../src/simulation/lab/index.ts';
+import { simulate } from '../../../src/simulation/sim/index.ts';
+import { environment } from '../../simulated/sim/environment.ts';
+import { fragmentOf, linksOf } from '../../support/fixtures/lab-links.ts';
+import { eventually, MemberProcess, skipUnless } from '../../support/harness/index.ts';
+import { LabBrowser, type LabPage, type Language, labObstacle } from './page.ts';
 
 const obstacle = labObstacle();
 const skip = skipUnless(obstacle === undefined, obstacle ?? '');

@@ -7,7 +7,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join, normalize } from 'node:path';
 import { type Browser, type BrowserContext, chromium, type Locator, type Page } from 'playwright-core';
-import { eventually, findInPath, REPOSITORY_ROOT } from '../../support/harness/index.js';
+import { eventually, findInPath, REPOSITORY_ROOT } from '../../support/harness/index.ts';
 
 const BUNDLE = join(REPOSITORY_ROOT, 'dist', 'lab');
 

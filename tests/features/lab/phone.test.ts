@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Locator } from 'playwright-core';
-import { skipUnless } from '../../support/harness/index.js';
-import { cutOffControls } from './legibility.js';
-import { LabBrowser, type LabPage, labObstacle } from './page.js';
+import { skipUnless } from '../../support/harness/index.ts';
+import { cutOffControls } from './legibility.ts';
+import { LabBrowser, type LabPage, labObstacle } from './page.ts';
 
 const obstacle = labObstacle();
 const skip = skipUnless(obstacle === undefined, obstacle ?? '');

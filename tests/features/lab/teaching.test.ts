@@ -1,10 +1,10 @@
 /** What a lecturer relies on: the picture shows what the caption says, and keys and addresses keep working. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { COURSES } from '../../../web/lab/lessons/courses.js';
-import { skipUnless } from '../../support/harness/index.js';
-import { illegibleTexts, signsWithoutPicture, unmarkedWrites } from './legibility.js';
-import { LabBrowser, type LabPage, labObstacle } from './page.js';
+import { COURSES } from '../../../web/lab/lessons/courses.ts';
+import { skipUnless } from '../../support/harness/index.ts';
+import { illegibleTexts, signsWithoutPicture, unmarkedWrites } from './legibility.ts';
+import { LabBrowser, type LabPage, labObstacle } from './page.ts';
 
 const obstacle = labObstacle();
 const options = { skip: skipUnless(obstacle === undefined, obstacle ?? '') };

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { delimiter, join } from 'node:path';
-import { eventually, freeBasePort, REPOSITORY_ROOT, tempDir } from '../../support/harness/index.js';
+import { eventually, freeBasePort, REPOSITORY_ROOT, tempDir } from '../../support/harness/index.ts';
 
 const HOSTS = 'abcd';
 const ADDRESS = /\b([abcd]|localhost|127\.0\.0\.1|0\.0\.0\.0):(23\d\d)\b/g;
@@ -132,7 +132,7 @@ export class Machines {
       .replace('npm start', `quoin --listen-client-urls ${client} --advertise-client-urls ${client}`)
       .replace(
         'npm run cluster',
-        `node ${REPOSITORY_ROOT}/dist/scripts/cluster/main.js --base-port ${this.#basePort}`,
+        `node ${REPOSITORY_ROOT}/scripts/cluster/main.ts --base-port ${this.#basePort}`,
       )
       .replace(/^quoin (?!.*--listen-peer-urls)/, `quoin --listen-peer-urls ${peer} `);
     const server = this.#spawn(`exec ${command}`);

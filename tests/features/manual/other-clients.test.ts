@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { startServer } from '../../../src/programs/exports/server.js';
-import { REPOSITORY_ROOT, runCommand, skipUnless, tempDir } from '../../support/harness/index.js';
+import { startServer } from '../../../src/programs/exports/server.ts';
+import { REPOSITORY_ROOT, runCommand, skipUnless, tempDir } from '../../support/harness/index.ts';
 
 const PYTHON = '/usr/bin/python3';
 const page = readFileSync(join(REPOSITORY_ROOT, 'docs/guides/other-clients.md'), 'utf8');

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { findInPath, REPOSITORY_ROOT, skipUnless, skipWithoutServer } from '../../support/harness/index.js';
-import { Machines, type Step, stepsOf } from './machines.js';
+import { findInPath, REPOSITORY_ROOT, skipUnless, skipWithoutServer } from '../../support/harness/index.ts';
+import { Machines, type Step, stepsOf } from './machines.ts';
 
 const DOCS = join(REPOSITORY_ROOT, 'docs');
 const read = (page: string): Step[] => stepsOf(readFileSync(join(DOCS, page), 'utf8'));

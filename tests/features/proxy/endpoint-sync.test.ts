@@ -1,11 +1,11 @@
 /** `grpc-proxy --endpoints-auto-sync-interval` before a member that advertises URLs with and without TLS. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readCommandLine, type Settings } from '../../../src/programs/cmd/proxy/command-line.js';
-import { GRPC_PROXY } from '../../../src/programs/cmd/proxy/grpc-proxy-command.js';
-import { ProxiedMembers } from '../../../src/programs/cmd/proxy/proxied-members.js';
-import { startServer } from '../../../src/programs/exports/server.js';
-import { eventually, freePort, TestAuthority } from '../../support/harness/index.js';
+import { readCommandLine, type Settings } from '../../../src/programs/cmd/proxy/command-line.ts';
+import { GRPC_PROXY } from '../../../src/programs/cmd/proxy/grpc-proxy-command.ts';
+import { ProxiedMembers } from '../../../src/programs/cmd/proxy/proxied-members.ts';
+import { startServer } from '../../../src/programs/exports/server.ts';
+import { eventually, freePort, TestAuthority } from '../../support/harness/index.ts';
 
 test('a proxy that uses TLS takes no plain URL from the member list', async (t) => {
   const authority = await TestAuthority.make('sync');

@@ -12,8 +12,8 @@ import {
   RawClient,
   runCommand,
   skipWithoutServer,
-} from '../../support/harness/index.js';
-import { ProxyProcess } from './proxy-process.js';
+} from '../../support/harness/index.ts';
+import { ProxyProcess } from './proxy-process.ts';
 
 describe('quoin gateway', { skip: skipWithoutServer(programUnderTest()) }, () => {
   let cluster: ClusterProcess;

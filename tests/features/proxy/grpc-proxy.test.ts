@@ -1,7 +1,7 @@
 /** `quoin grpc-proxy` before three members: what it adds to what a member answers. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { type Client, connect } from '../../../src/programs/exports/client.js';
+import { type Client, connect } from '../../../src/programs/exports/client.ts';
 import {
   ClusterProcess,
   type CommandResult,
@@ -14,8 +14,8 @@ import {
   skipWithoutServer,
   TestAuthority,
   tempDir,
-} from '../../support/harness/index.js';
-import { ProxyProcess } from './proxy-process.js';
+} from '../../support/harness/index.ts';
+import { ProxyProcess } from './proxy-process.ts';
 
 const program = programUnderTest();
 

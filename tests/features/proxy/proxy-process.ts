@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { connect } from 'node:net';
-import { eventually, findServer, freePort, type MemberOptions } from '../../support/harness/index.js';
+import { eventually, findServer, freePort, type MemberOptions } from '../../support/harness/index.ts';
 
 export type ProxyKind = 'gateway' | 'grpc-proxy';
 

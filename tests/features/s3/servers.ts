@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { eventually, findInPath, freePort, runCommand, tempDir } from '../../support/harness/index.js';
+import { eventually, findInPath, freePort, runCommand, tempDir } from '../../support/harness/index.ts';
 
 /** In the form that Garage requires. */
 export const CREDENTIALS = {

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { collect } from '../../../src/member/backup/archive.js';
-import { type ObjectStore, summarizeAll } from '../../../src/member/backup/index.js';
-import { eventually, skipUnless, tempDir } from '../../support/harness/index.js';
-import { archiveAt, archived, backedUp, bytes, fails, succeeds, text } from '../backup/support.js';
-import { CREDENTIALS, findS3Server, startGarage, startSeaweed } from './servers.js';
+import { collect } from '../../../src/member/backup/archive.ts';
+import { type ObjectStore, summarizeAll } from '../../../src/member/backup/index.ts';
+import { eventually, skipUnless, tempDir } from '../../support/harness/index.ts';
+import { archiveAt, archived, backedUp, bytes, fails, succeeds, text } from '../backup/support.ts';
+import { CREDENTIALS, findS3Server, startGarage, startSeaweed } from './servers.ts';
 
 Object.assign(process.env, CREDENTIALS, { AWS_SESSION_TOKEN: '', AWS_REGION: 'us-east-1' });
 

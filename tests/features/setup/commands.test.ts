@@ -13,9 +13,9 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { readClusterFile } from '../../../src/host/cluster-file/index.js';
-import { eventually, tempDir } from '../../support/harness/index.js';
-import { output, run, SetupHost } from './hosts.js';
+import { readClusterFile } from '../../../src/host/cluster-file/index.ts';
+import { eventually, tempDir } from '../../support/harness/index.ts';
+import { output, run, SetupHost } from './hosts.ts';
 
 type Four = [SetupHost, SetupHost, SetupHost, SetupHost];
 

@@ -12,7 +12,7 @@ import {
   REPOSITORY_ROOT,
   runCommand,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const FAST = 'heartbeat-interval: 50\nelection-timeout: 500\nbcrypt-cost: 4\n';
 

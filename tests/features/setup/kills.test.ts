@@ -4,13 +4,13 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readClusterFile } from '../../../src/host/cluster-file/index.js';
-import { REPOSITORY_ROOT, tempDir } from '../../support/harness/index.js';
-import { output, run, SetupHost } from './hosts.js';
+import { readClusterFile } from '../../../src/host/cluster-file/index.ts';
+import { REPOSITORY_ROOT, tempDir } from '../../support/harness/index.ts';
+import { output, run, SetupHost } from './hosts.ts';
 
 /** Runs the command, and kills it after its call number `killAt` on the host's files. Returns those calls. */
 function runKilled(host: SetupHost, words: readonly string[], killAt: number): string[] {
-  const hook = join(REPOSITORY_ROOT, 'dist/tests/faults/interrupted/kill-hook.js');
+  const hook = join(REPOSITORY_ROOT, 'tests/faults/interrupted/kill-hook.ts');
   const env = { ...process.env, QUOIN_KILL_BELOW: host.folder, QUOIN_KILL_AT: `${killAt}` };
   const args = [`--import=${hook}`, join(REPOSITORY_ROOT, 'bin/quoin'), ...words];
   const {

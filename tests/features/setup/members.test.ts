@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readClusterFile, rootPasswordOf } from '../../../src/host/cluster-file/index.js';
-import { eventually, findEtcdProgram, runCommand, skipUnless, sleep } from '../../support/harness/index.js';
-import { SetupHost } from './hosts.js';
+import { readClusterFile, rootPasswordOf } from '../../../src/host/cluster-file/index.ts';
+import { eventually, findEtcdProgram, runCommand, skipUnless, sleep } from '../../support/harness/index.ts';
+import { SetupHost } from './hosts.ts';
 
 const etcdctl = findEtcdProgram('etcdctl');
 

@@ -9,7 +9,7 @@ import {
   RawClient,
   skipWithoutServer,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const KEY = Buffer.from('counted');
 const WRITERS = 8;

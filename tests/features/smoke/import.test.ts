@@ -1,7 +1,7 @@
 /** The package's bundle for `quoin/etcd3` needs nothing but Node.js: no native code, and no other package. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { REPOSITORY_ROOT, runCommand } from '../../support/harness/index.js';
+import { REPOSITORY_ROOT, runCommand } from '../../support/harness/index.ts';
 
 const PROGRAM = `
   const { Etcd3 } = await import('./dist/package/etcd3.js');

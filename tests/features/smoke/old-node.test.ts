@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { REPOSITORY_ROOT, runCommand } from '../../support/harness/index.js';
+import { REPOSITORY_ROOT, runCommand } from '../../support/harness/index.ts';
 
 function runAs(version: string, program: string) {
   const pretend = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'${version}'})`;

@@ -1,7 +1,7 @@
 /** The bundles, imported by the package's name. tests/release/package installs the package, which needs the registry. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { REPOSITORY_ROOT, runCommand, tempDir, WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
+import { REPOSITORY_ROOT, runCommand, tempDir, WAIT_TIMEOUT_MS } from '../../support/harness/index.ts';
 
 const PROGRAM = `
   import { startServer } from 'quoin';

@@ -1,8 +1,8 @@
 /** A tiny gRPC service on a real socket, with an HTTP/1.1 server on the same port. */
 import { createServer } from 'node:http';
-import { systemClock } from '../../../src/host/node/clock.js';
-import { gunzip } from '../../../src/host/node/gunzip.js';
-import { type Listener, listenClient } from '../../../src/host/node/net/listener.js';
+import { systemClock } from '../../../src/host/node/clock.ts';
+import { gunzip } from '../../../src/host/node/gunzip.ts';
+import { type Listener, listenClient } from '../../../src/host/node/net/listener.ts';
 import {
   FlushQueue,
   RECV_MESSAGE_BYTES_DEFAULT,
@@ -12,7 +12,7 @@ import {
   type ServiceTable,
   Status,
   type StreamCall,
-} from '../../../src/rpc/transport/index.js';
+} from '../../../src/rpc/transport/index.ts';
 
 export interface EchoServer {
   readonly port: number;

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import grpc from '@grpc/grpc-js';
-import { systemClock } from '../../../src/host/node/clock.js';
-import { connect } from '../../../src/host/node/net/connector.js';
-import { ClientConnection } from '../../../src/rpc/transport/index.js';
-import { eventually, freePort, sleep } from '../../support/harness/index.js';
-import { type EchoServer, startEchoServer } from './echo-server.js';
+import { systemClock } from '../../../src/host/node/clock.ts';
+import { connect } from '../../../src/host/node/net/connector.ts';
+import { ClientConnection } from '../../../src/rpc/transport/index.ts';
+import { eventually, freePort, sleep } from '../../support/harness/index.ts';
+import { type EchoServer, startEchoServer } from './echo-server.ts';
 
 const bytes = (b: Buffer): Buffer => b;
 const method = (path: string, stream = false): grpc.MethodDefinition<Buffer, Buffer> => ({

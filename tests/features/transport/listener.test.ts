@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { connect as connectSocket } from 'node:net';
 import { after, before, describe, test } from 'node:test';
-import { systemClock } from '../../../src/host/node/clock.js';
-import { connect } from '../../../src/host/node/net/connector.js';
-import { ClientConnection } from '../../../src/rpc/transport/index.js';
-import { eventually, freePort, sleep } from '../../support/harness/index.js';
-import { type EchoServer, startEchoServer } from './echo-server.js';
+import { systemClock } from '../../../src/host/node/clock.ts';
+import { connect } from '../../../src/host/node/net/connector.ts';
+import { ClientConnection } from '../../../src/rpc/transport/index.ts';
+import { eventually, freePort, sleep } from '../../support/harness/index.ts';
+import { type EchoServer, startEchoServer } from './echo-server.ts';
 
 describe('the client listener', () => {
   let server: EchoServer;

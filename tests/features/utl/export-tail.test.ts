@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { Rpcs } from '../../../src/clients/client/index.js';
-import { ClusterProcess, eventually, tempDir } from '../../support/harness/index.js';
-import { bytes, clientOf, fails, metricOf, succeeds } from '../backup/support.js';
+import type { Rpcs } from '../../../src/clients/client/index.ts';
+import { ClusterProcess, eventually, tempDir } from '../../support/harness/index.ts';
+import { bytes, clientOf, fails, metricOf, succeeds } from '../backup/support.ts';
 
 /** Returns the words that export a killed leader, whose last entry no follower has received. The revision of a file without keys is 0. */
 async function exportAfter(t: TestContext, request: (rpc: Rpcs) => Promise<unknown>) {

@@ -1,11 +1,11 @@
 /** The help of every command of the offline tool. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseToolFlags } from '../../../src/base/flags/pflag.js';
-import { CATALOG } from '../../../src/programs/utl/catalog.js';
-import { findCommand } from '../../../src/programs/utl/find-command.js';
-import { GLOBAL_FLAGS } from '../../../src/programs/utl/global-flags.js';
-import { usageOf } from '../../../src/programs/utl/help.js';
+import { parseToolFlags } from '../../../src/base/flags/pflag.ts';
+import { CATALOG } from '../../../src/programs/utl/catalog.ts';
+import { findCommand } from '../../../src/programs/utl/find-command.ts';
+import { GLOBAL_FLAGS } from '../../../src/programs/utl/global-flags.ts';
+import { usageOf } from '../../../src/programs/utl/help.ts';
 
 test("every command's help has an example that can be typed", async () => {
   for (const listed of CATALOG) {

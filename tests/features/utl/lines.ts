@@ -1,8 +1,8 @@
 /** Command lines that both tools answer alike, and the files they are about. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { REPOSITORY_ROOT, runCommand, tempDir, withBoxTables } from '../../support/harness/index.js';
-import { databaseFixture, withHash } from './snapshot-fixture.js';
+import { REPOSITORY_ROOT, runCommand, tempDir, withBoxTables } from '../../support/harness/index.ts';
+import { databaseFixture, withHash } from './snapshot-fixture.ts';
 
 export interface Outcome {
   readonly code: number | null;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
+import { connect } from '../../../src/programs/exports/client.ts';
 import {
   findEtcdProgram,
   freePort,
@@ -12,7 +12,7 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const quoinutl = join(REPOSITORY_ROOT, 'bin', 'quoinutl');
 

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { execSync } from 'node:child_process';
 import { existsSync, lstatSync, mkdtempSync, readdirSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { before, test } from 'node:test';
-import { FileCopies } from '../../../src/host/data-dir/copies/file-copies.js';
-import { openDatabase } from '../../../src/host/data-dir/database.js';
-import { factsOf } from '../../../src/programs/utl/data-dir/copy-facts.js';
-import { memberFolders, settledFolders } from '../../../src/programs/utl/data-dir/folders.js';
-import { observing } from '../../etcd/takeover/file-operations.js';
+import { FileCopies } from '../../../src/host/data-dir/copies/file-copies.ts';
+import { openDatabase } from '../../../src/host/data-dir/database.ts';
+import { factsOf } from '../../../src/programs/utl/data-dir/copy-facts.ts';
+import { memberFolders, settledFolders } from '../../../src/programs/utl/data-dir/folders.ts';
+import { observing } from '../../etcd/takeover/file-operations.ts';
 import {
   MemberProcess,
   put,
@@ -15,7 +15,7 @@ import {
   REPOSITORY_ROOT,
   skipUnless,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const sh = (command: string, cwd: string) => execSync(command, { cwd, stdio: 'pipe' });
 const NOTE = { reason: 'a test', wallTime: 0 };

@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
+import { connect } from '../../../src/programs/exports/client.ts';
 import {
   eventually,
   MemberProcess,
   REPOSITORY_ROOT,
   runCommand,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const [UID, GID] = [4321, 4322];
 const UTL = join(REPOSITORY_ROOT, 'bin', 'quoinutl');

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { parseToolFlags } from '../../../src/base/flags/pflag.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { CATALOG } from '../../../src/programs/utl/catalog.js';
-import { Call } from '../../../src/programs/utl/command.js';
-import { findCommand } from '../../../src/programs/utl/find-command.js';
-import { GLOBAL_FLAGS } from '../../../src/programs/utl/global-flags.js';
-import { MemberProcess, skipWithoutServer, tempDir } from '../../support/harness/index.js';
+import { parseToolFlags } from '../../../src/base/flags/pflag.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { CATALOG } from '../../../src/programs/utl/catalog.ts';
+import { Call } from '../../../src/programs/utl/command.ts';
+import { findCommand } from '../../../src/programs/utl/find-command.ts';
+import { GLOBAL_FLAGS } from '../../../src/programs/utl/global-flags.ts';
+import { MemberProcess, skipWithoutServer, tempDir } from '../../support/harness/index.ts';
 
 /** Runs a command, and returns the steps that showed more than one amount. */
 async function movingSteps(...argv: string[]): Promise<string[]> {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, test } from 'node:test';
-import { findEtcdServers, REPOSITORY_ROOT, skipUnless, versionOf } from '../../support/harness/index.js';
+import { findEtcdServers, REPOSITORY_ROOT, skipUnless, versionOf } from '../../support/harness/index.ts';
 import {
   LINES,
   makeFolder,
@@ -12,7 +12,7 @@ import {
   runLine,
   type Version,
   writeRecorded,
-} from './lines.js';
+} from './lines.ts';
 
 /** The tool of that version, if it is installed. */
 function findTool(version: Version): string | undefined {

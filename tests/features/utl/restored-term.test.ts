@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { ClusterProcess, eventually, tempDir } from '../../support/harness/index.js';
-import { archiveAt, archived, bytes, clientOf, restoreFlagsOf, succeeds } from '../backup/support.js';
+import { ClusterProcess, eventually, tempDir } from '../../support/harness/index.ts';
+import { archiveAt, archived, bytes, clientOf, restoreFlagsOf, succeeds } from '../backup/support.ts';
 
 const BILLION = 1_000_000_000;
 

@@ -3,21 +3,21 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { ByteReader, decodeLatin1, EMPTY_BYTES, Prng } from '../../../src/base/stdx/index.js';
-import { type Client, connect } from '../../../src/programs/exports/client.js';
-import { CommandError } from '../../../src/programs/tool/command-error.js';
-import { memberFolders } from '../../../src/programs/utl/data-dir/folders.js';
-import { writeSnapshotFile } from '../../../src/programs/utl/data-dir/write-snapshot.js';
-import { type SalvageReport, salvageMember } from '../../../src/programs/utl/salvage/salvage.js';
-import { type BackendReader, KeyValueFields, TOMBSTONE_KEY_BYTES } from '../../../src/store/mvcc/index.js';
-import { readFiles } from '../../faults/damage/faults.js';
+import { ByteReader, decodeLatin1, EMPTY_BYTES, Prng } from '../../../src/base/stdx/index.ts';
+import { type Client, connect } from '../../../src/programs/exports/client.ts';
+import { CommandError } from '../../../src/programs/tool/command-error.ts';
+import { memberFolders } from '../../../src/programs/utl/data-dir/folders.ts';
+import { writeSnapshotFile } from '../../../src/programs/utl/data-dir/write-snapshot.ts';
+import { type SalvageReport, salvageMember } from '../../../src/programs/utl/salvage/salvage.ts';
+import { type BackendReader, KeyValueFields, TOMBSTONE_KEY_BYTES } from '../../../src/store/mvcc/index.ts';
+import { readFiles } from '../../faults/damage/faults.ts';
 import {
   MemberProcess,
   REPOSITORY_ROOT,
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const TRIALS = Number(process.env['QUOIN_FLIPS'] ?? 15);
 const SEED = Number(process.env['QUOIN_SEED'] ?? 3);

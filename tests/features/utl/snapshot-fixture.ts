@@ -1,11 +1,11 @@
 /** A snapshot file that is the same each time: puts, a deletion, a lease, a user and a member. */
 import { createHash } from 'node:crypto';
-import { concatBytes, copyOf, EMPTY_BYTES, encodeUtf8 } from '../../../src/base/stdx/index.js';
-import { SnapshotFileWriter } from '../../../src/store/formats/index.js';
-import { Cluster } from '../../../src/store/membership/index.js';
-import { Store } from '../../../src/store/mvcc/index.js';
-import { Persisted } from '../../../src/store/state-machine/index.js';
-import { MemoryBackend } from '../../../src/store/storage/index.js';
+import { concatBytes, copyOf, EMPTY_BYTES, encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import { SnapshotFileWriter } from '../../../src/store/formats/index.ts';
+import { Cluster } from '../../../src/store/membership/index.ts';
+import { Store } from '../../../src/store/mvcc/index.ts';
+import { Persisted } from '../../../src/store/state-machine/index.ts';
+import { MemoryBackend } from '../../../src/store/storage/index.ts';
 
 const MEMBER = { id: 0x8e9e05c52164694dn, name: 'm1', peerUrls: ['http://localhost:2380'], clientUrls: [] };
 const PUTS = 40;

@@ -6,13 +6,13 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { NODE_CRC32 } from '../../../src/host/node/checksum.js';
-import { NodeDisk } from '../../../src/host/node/fs/disk.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { checkDatabase } from '../../../src/programs/utl/verify/check-database.js';
-import { checkLog } from '../../../src/programs/utl/verify/check-log.js';
-import { recoverWal } from '../../../src/store/storage/wal/recovery.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { NODE_CRC32 } from '../../../src/host/node/checksum.ts';
+import { NodeDisk } from '../../../src/host/node/fs/disk.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { checkDatabase } from '../../../src/programs/utl/verify/check-database.ts';
+import { checkLog } from '../../../src/programs/utl/verify/check-log.ts';
+import { recoverWal } from '../../../src/store/storage/wal/recovery.ts';
 import {
   type CommandResult,
   MemberProcess,
@@ -20,7 +20,7 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const FLIPS = Number(process.env['QUOIN_FLIPS'] ?? 150);
 const PAGE_BYTES = 4096;

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
-import { QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
-import { MemberProcess } from '../../support/harness/index.js';
-import { ARCHITECTURES, readImage, skipWithoutRelease } from './release-files.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { QUOIN_VERSION } from '../../../src/rpc/wire/version.ts';
+import { MemberProcess } from '../../support/harness/index.ts';
+import { ARCHITECTURES, readImage, skipWithoutRelease } from './release-files.ts';
 
 const QEMU = 'qemu-aarch64-static';
 const EMULATED_TIMEOUT_MS = 300_000;

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { runCommand, tempDir } from '../../support/harness/index.js';
-import { blocksOf } from '../kubernetes/manual.js';
-import { CHART, configOf, helm, render, renderChart, setOf } from './chart-support.js';
-import { skipWithout } from './release-files.js';
+import { runCommand, tempDir } from '../../support/harness/index.ts';
+import { blocksOf } from '../kubernetes/manual.ts';
+import { CHART, configOf, helm, render, renderChart, setOf } from './chart-support.ts';
+import { skipWithout } from './release-files.ts';
 
 /** Runs the README's restore as if pasted into a shell. An upgrade only renders, and kubectl prints its arguments. */
 async function pasteRestore(leftOver: string): Promise<string> {

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { writeFile } from '../../../scripts/release/tools.js';
-import { QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
-import { tempDir } from '../../support/harness/index.js';
-import { CHART, configOf, type Objects, render, renderChart, setOf } from './chart-support.js';
-import { skipWithout } from './release-files.js';
+import { writeFile } from '../../../scripts/release/tools.ts';
+import { QUOIN_VERSION } from '../../../src/rpc/wire/version.ts';
+import { tempDir } from '../../support/harness/index.ts';
+import { CHART, configOf, type Objects, render, renderChart, setOf } from './chart-support.ts';
+import { skipWithout } from './release-files.ts';
 
 const json = (values: object): string[] =>
   Object.entries(values).map(([name, value]) => `--set-json=${name}=${JSON.stringify(value)}`);

@@ -7,8 +7,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { archiveAt, archived } from '../../features/backup/support.js';
-import { ctl, listedBy, prepare } from '../../features/e2e/autopilot-support.js';
+import { archiveAt, archived } from '../../features/backup/support.ts';
+import { ctl, listedBy, prepare } from '../../features/e2e/autopilot-support.ts';
 import {
   eventually,
   freePort,
@@ -16,7 +16,7 @@ import {
   runCommand,
   sleep,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 /** Stops a cluster of two that has a backup. The survivor's pod is then given `url`, or else that archive. */
 async function lostCluster(t: TestContext, url?: string) {

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type parse, parseAllDocuments } from 'yaml';
-import { readServerConfig, type ServerConfig } from '../../../src/host/config/server-config.js';
-import { REPOSITORY_ROOT, runCommand, tempDir } from '../../support/harness/index.js';
+import { readServerConfig, type ServerConfig } from '../../../src/host/config/server-config.ts';
+import { REPOSITORY_ROOT, runCommand, tempDir } from '../../support/harness/index.ts';
 
 export const CHART = join(REPOSITORY_ROOT, 'deploy/helm/quoin');
 export const BITNAMI = `--values=${CHART}/values-bitnami.yaml`;

@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { parse } from 'yaml';
-import { QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
-import { REPOSITORY_ROOT } from '../../support/harness/index.js';
-import { BITNAMI, CHART, configOf, helm, type Objects, render, setOf } from './chart-support.js';
-import { skipWithout } from './release-files.js';
+import { QUOIN_VERSION } from '../../../src/rpc/wire/version.ts';
+import { REPOSITORY_ROOT } from '../../support/harness/index.ts';
+import { BITNAMI, CHART, configOf, helm, type Objects, render, setOf } from './chart-support.ts';
+import { skipWithout } from './release-files.ts';
 
 const RULES = join(REPOSITORY_ROOT, 'deploy/monitoring/rules.yaml');
 

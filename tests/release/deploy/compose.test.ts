@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { REPOSITORY_ROOT } from '../../support/harness/index.js';
+import { REPOSITORY_ROOT } from '../../support/harness/index.ts';
 
 test("Compose's members keep their peer URLs, and listen for peers only on their internal network", () => {
   const text = readFileSync(join(REPOSITORY_ROOT, 'deploy/compose/compose.yaml'), 'utf8');

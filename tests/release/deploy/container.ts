@@ -4,8 +4,8 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { chownSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunConfig } from '../../../scripts/release/oci.js';
-import { type CommandResult, runCommand, tempDir } from '../../support/harness/index.js';
+import type { RunConfig } from '../../../scripts/release/oci.ts';
+import { type CommandResult, runCommand, tempDir } from '../../support/harness/index.ts';
 
 export const MEMORY_BYTES = 256 * 1024 * 1024;
 

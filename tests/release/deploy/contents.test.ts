@@ -5,9 +5,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
-import { tempDir } from '../../support/harness/index.js';
-import { ARCHITECTURES, readImage, releaseFile, skipWithoutRelease } from './release-files.js';
+import { QUOIN_VERSION } from '../../../src/rpc/wire/version.ts';
+import { tempDir } from '../../support/harness/index.ts';
+import { ARCHITECTURES, readImage, releaseFile, skipWithoutRelease } from './release-files.ts';
 
 const skip = skipWithoutRelease();
 

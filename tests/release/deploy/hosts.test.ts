@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, readlinkSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
+import { QUOIN_VERSION } from '../../../src/rpc/wire/version.ts';
 import {
   eventually,
   findInPath,
@@ -13,8 +13,8 @@ import {
   REPOSITORY_ROOT,
   runCommand,
   tempDir,
-} from '../../support/harness/index.js';
-import { releaseFile, skipWithoutRelease } from './release-files.js';
+} from '../../support/harness/index.ts';
+import { releaseFile, skipWithoutRelease } from './release-files.ts';
 
 test('the archive runs through links, without Node.js on the path', {
   skip: skipWithoutRelease(),

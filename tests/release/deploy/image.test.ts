@@ -5,12 +5,12 @@ import { existsSync, readdirSync, readFileSync, statSync, truncateSync, writeFil
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parse } from 'yaml';
-import { VARIANTS } from '../../../scripts/release/image.js';
-import { connect } from '../../../src/programs/exports/client.js';
-import { API_VERSION, QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
-import { eventually, freePort, REPOSITORY_ROOT, tempDir } from '../../support/harness/index.js';
-import { Container, type ContainerOptions, containerProblem, MEMORY_BYTES, newVolume } from './container.js';
-import { readImage, skipWithoutRelease } from './release-files.js';
+import { VARIANTS } from '../../../scripts/release/image.ts';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { API_VERSION, QUOIN_VERSION } from '../../../src/rpc/wire/version.ts';
+import { eventually, freePort, REPOSITORY_ROOT, tempDir } from '../../support/harness/index.ts';
+import { Container, type ContainerOptions, containerProblem, MEMORY_BYTES, newVolume } from './container.ts';
+import { readImage, skipWithoutRelease } from './release-files.ts';
 
 const NODE = '/usr/lib/quoin/node/bin/node';
 

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parse } from 'yaml';
-import { ctl, loseDisk, prepare } from '../../features/e2e/autopilot-support.js';
+import { ctl, loseDisk, prepare } from '../../features/e2e/autopilot-support.ts';
 import {
   eventually,
   freePort,
@@ -14,9 +14,9 @@ import {
   runCommand,
   TestAuthority,
   tempDir,
-} from '../../support/harness/index.js';
-import { type AlertCase, CASES } from './monitoring-cases.js';
-import { skipWithout } from './release-files.js';
+} from '../../support/harness/index.ts';
+import { type AlertCase, CASES } from './monitoring-cases.ts';
+import { skipWithout } from './release-files.ts';
 
 const RULES = join(REPOSITORY_ROOT, 'deploy/monitoring/rules.yaml');
 const PROMETHEUS_TIMEOUT_MS = 180_000;

@@ -6,10 +6,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { downloadNode } from '../../../scripts/release/download.js';
-import { run, sha256, tar, writeFile } from '../../../scripts/release/tools.js';
-import { tempDir } from '../../support/harness/index.js';
-import { skipWithout } from './release-files.js';
+import { downloadNode } from '../../../scripts/release/download.ts';
+import { run, sha256, tar, writeFile } from '../../../scripts/release/tools.ts';
+import { tempDir } from '../../support/harness/index.ts';
+import { skipWithout } from './release-files.ts';
 
 const NAME = 'node-v26.0.0-linux-arm64';
 

@@ -4,22 +4,22 @@ import { chmodSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { installedPackages, nodeComponent, packagesOf } from '../../../scripts/release/components.js';
-import { differences } from '../../../scripts/release/differences.js';
-import { labelsOf } from '../../../scripts/release/image.js';
-import { layerOf, writeImage } from '../../../scripts/release/oci.js';
+import { installedPackages, nodeComponent, packagesOf } from '../../../scripts/release/components.ts';
+import { differences } from '../../../scripts/release/differences.ts';
+import { labelsOf } from '../../../scripts/release/image.ts';
+import { layerOf, writeImage } from '../../../scripts/release/oci.ts';
 import {
   type Publisher,
   readPublisher,
   requirePublishable,
   securityPolicy,
-} from '../../../scripts/release/publisher.js';
-import { writeChart } from '../../../scripts/release/registry-packages.js';
-import type { Runtime } from '../../../scripts/release/runtime.js';
-import { run, tar, writeFile } from '../../../scripts/release/tools.js';
-import { QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
-import { tempDir } from '../../support/harness/index.js';
-import { skipWithout } from './release-files.js';
+} from '../../../scripts/release/publisher.ts';
+import { writeChart } from '../../../scripts/release/registry-packages.ts';
+import type { Runtime } from '../../../scripts/release/runtime.ts';
+import { run, tar, writeFile } from '../../../scripts/release/tools.ts';
+import { QUOIN_VERSION } from '../../../src/rpc/wire/version.ts';
+import { tempDir } from '../../support/harness/index.ts';
+import { skipWithout } from './release-files.ts';
 
 /** These tests need GNU tar, which systems with dpkg have. */
 const skip = skipWithout('dpkg');

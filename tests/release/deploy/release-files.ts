@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunConfig } from '../../../scripts/release/oci.js';
-import { sha256 } from '../../../scripts/release/tools.js';
-import { QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
-import { findInPath, skipUnless, tempDir } from '../../support/harness/index.js';
+import type { RunConfig } from '../../../scripts/release/oci.ts';
+import { sha256 } from '../../../scripts/release/tools.ts';
+import { QUOIN_VERSION } from '../../../src/rpc/wire/version.ts';
+import { findInPath, skipUnless, tempDir } from '../../support/harness/index.ts';
 
 const RELEASE = process.env['QUOIN_RELEASE'];
 

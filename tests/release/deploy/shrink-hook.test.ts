@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json, text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { REPOSITORY_ROOT, TestAuthority, tempDir } from '../../support/harness/index.js';
+import { REPOSITORY_ROOT, TestAuthority, tempDir } from '../../support/harness/index.ts';
 
 const SCRIPT = join(REPOSITORY_ROOT, 'deploy/helm/quoin/files/shrink.mjs');
 const OWNERS = [{ manager: 'helm' }];

@@ -42,5 +42,5 @@ own_files admin
 # The part of the checkout that the tutorial uses, so that its build leaves nothing in the real one.
 mkdir "$state/admin/home/quoin"
 ln -s "$state/checkout/deploy" "$state/admin/home/quoin/deploy"
-"$node" "$checkout/dist/tests/release/deploy/tutorial-bucket.js" &
+"$node" "$checkout/tests/release/deploy/tutorial-bucket.ts" &
 read -r _ || true

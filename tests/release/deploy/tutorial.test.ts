@@ -8,16 +8,16 @@ import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { parseConfigFile } from '../../../src/host/config/config-file.js';
-import { readServerConfig } from '../../../src/host/config/server-config.js';
+import { parseConfigFile } from '../../../src/host/config/config-file.ts';
+import { readServerConfig } from '../../../src/host/config/server-config.ts';
 import {
   eventually,
   REPOSITORY_ROOT,
   runCommand,
   tempDir,
   WAIT_TIMEOUT_MS,
-} from '../../support/harness/index.js';
-import { skipWithout } from './release-files.js';
+} from '../../support/harness/index.ts';
+import { skipWithout } from './release-files.ts';
 
 const BLOCK_TIMEOUT_MS = 180_000;
 /** A reader would repeat these if the cluster had not settled yet. */

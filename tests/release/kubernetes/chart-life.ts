@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { eventually, sleep } from '../../support/harness/index.js';
+import { eventually, sleep } from '../../support/harness/index.ts';
 import {
   CHART,
   claim,
@@ -18,11 +18,11 @@ import {
   SLOWLY,
   secret,
   step,
-} from './commands.js';
-import { ctr, QUOIN_IMAGE } from './images.js';
-import { followManual } from './manual.js';
-import { Release } from './release.js';
-import { Writer } from './writer.js';
+} from './commands.ts';
+import { ctr, QUOIN_IMAGE } from './images.ts';
+import { followManual } from './manual.ts';
+import { Release } from './release.ts';
+import { Writer } from './writer.ts';
 
 /** The archive is written every second. The rest allows for a busy machine. */
 const BACKUP_LOSS_MS_MAX = 5000;

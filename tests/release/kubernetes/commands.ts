@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, REPOSITORY_ROOT, runCommand } from '../../support/harness/index.js';
+import { eventually, REPOSITORY_ROOT, runCommand } from '../../support/harness/index.ts';
 
 export const CHART = join(REPOSITORY_ROOT, 'deploy/helm/quoin');
 export const ADMIN_CONFIG = '/etc/kubernetes/super-admin.conf';

@@ -1,13 +1,13 @@
 /** Loads the release's images into containerd, and makes the others from local programs, since nothing can be pulled. */
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { addLibraries, VARIANTS } from '../../../scripts/release/image.js';
-import { layerOf, writeImage } from '../../../scripts/release/oci.js';
-import { foldersOfLibraries, librariesOf } from '../../../scripts/release/runtime.js';
-import { copyFile } from '../../../scripts/release/tools.js';
-import { findInPath } from '../../support/harness/index.js';
-import { run } from './commands.js';
-import type { Setup } from './sandbox.js';
+import { addLibraries, VARIANTS } from '../../../scripts/release/image.ts';
+import { layerOf, writeImage } from '../../../scripts/release/oci.ts';
+import { foldersOfLibraries, librariesOf } from '../../../scripts/release/runtime.ts';
+import { copyFile } from '../../../scripts/release/tools.ts';
+import { findInPath } from '../../support/harness/index.ts';
+import { run } from './commands.ts';
+import type { Setup } from './sandbox.ts';
 
 export const [QUOIN_IMAGE, STAND_IN_IMAGE] = VARIANTS.map(
   ({ repository, tag }) => `localhost/${repository}:${tag}`,

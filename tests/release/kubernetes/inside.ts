@@ -1,13 +1,13 @@
 /** Runs within the namespaces that `main.ts` has made. */
 import { join } from 'node:path';
-import { chartLife } from './chart-life.js';
-import { inNamespace, kubectl, step } from './commands.js';
-import { fromBitnami } from './from-bitnami.js';
-import { moveStoreBack, moveStoreToQuoin } from './kubeadm-store.js';
-import { startNode } from './node.js';
-import { fromSnapshot, fullVolume, lostMajority, lostPassword, lostVolumes } from './recovery.js';
-import { furnishSandbox, SCENARIOS, type Setup } from './sandbox.js';
-import { stalledPod } from './stalled-pod.js';
+import { chartLife } from './chart-life.ts';
+import { inNamespace, kubectl, step } from './commands.ts';
+import { fromBitnami } from './from-bitnami.ts';
+import { moveStoreBack, moveStoreToQuoin } from './kubeadm-store.ts';
+import { startNode } from './node.ts';
+import { fromSnapshot, fullVolume, lostMajority, lostPassword, lostVolumes } from './recovery.ts';
+import { furnishSandbox, SCENARIOS, type Setup } from './sandbox.ts';
+import { stalledPod } from './stalled-pod.ts';
 
 /** The scenarios mostly wait for DNS and the kubelet. */
 const AT_A_TIME = 3;

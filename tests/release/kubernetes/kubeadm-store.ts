@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { parse, stringify } from 'yaml';
-import { eventually, httpGet, REPOSITORY_ROOT } from '../../support/harness/index.js';
-import { apply, kubectl, SLOWLY } from './commands.js';
-import { REAL_ETCD_IMAGE, STAND_IN_IMAGE } from './images.js';
+import { eventually, httpGet, REPOSITORY_ROOT } from '../../support/harness/index.ts';
+import { apply, kubectl, SLOWLY } from './commands.ts';
+import { REAL_ETCD_IMAGE, STAND_IN_IMAGE } from './images.ts';
 
 const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 

@@ -14,8 +14,8 @@ import {
   findInPath,
   REPOSITORY_ROOT,
   tempDir,
-} from '../../support/harness/index.js';
-import { CONTROLLERS, KUBELET_SYSCTLS, SCENARIOS, type Setup } from './sandbox.js';
+} from '../../support/harness/index.ts';
+import { CONTROLLERS, KUBELET_SYSCTLS, SCENARIOS, type Setup } from './sandbox.ts';
 
 const PROGRAMS = [
   'kubeadm',
@@ -106,7 +106,7 @@ const namespaces = [
 const init = ['bash', '-c', '"$@"; exit $?', 'init'];
 const inside = [
   process.execPath,
-  join(dirname(fileURLToPath(import.meta.url)), 'inside.js'),
+  join(dirname(fileURLToPath(import.meta.url)), 'inside.ts'),
   JSON.stringify(setup),
 ];
 const child = spawn('sh', ['-c', enter, 'sh', 'unshare', ...namespaces, ...init, ...inside], {

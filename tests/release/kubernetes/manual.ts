@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CHART, namespace, run } from './commands.js';
+import { CHART, namespace, run } from './commands.ts';
 
 /** The code blocks between a heading and the next one. */
 export function blocksOf(heading: string, language = 'sh'): string[] {

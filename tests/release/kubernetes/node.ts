@@ -2,10 +2,10 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { eventually } from '../../support/harness/index.js';
-import { ADMIN_CONFIG, apply, kubectl, run, SLOWLY } from './commands.js';
-import { loadImages, PAUSE_IMAGE, REAL_ETCD_TAG } from './images.js';
-import { BRIDGE, NODE_ADDRESS, NODE_NAME, POD_RANGE, SERVICE_RANGE, type Setup } from './sandbox.js';
+import { eventually } from '../../support/harness/index.ts';
+import { ADMIN_CONFIG, apply, kubectl, run, SLOWLY } from './commands.ts';
+import { loadImages, PAUSE_IMAGE, REAL_ETCD_TAG } from './images.ts';
+import { BRIDGE, NODE_ADDRESS, NODE_NAME, POD_RANGE, SERVICE_RANGE, type Setup } from './sandbox.ts';
 
 const PKI = '/etc/kubernetes/pki';
 const VOLUMES = 48;

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, readdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { eventually } from '../../support/harness/index.js';
-import { CHART, claim, field, helm, kubectl, replace, run, SLOWLY, secret, step } from './commands.js';
-import { followManual, workFolder } from './manual.js';
-import { addVolumes, volumeFolder } from './node.js';
-import { Release } from './release.js';
+import { eventually } from '../../support/harness/index.ts';
+import { CHART, claim, field, helm, kubectl, replace, run, SLOWLY, secret, step } from './commands.ts';
+import { followManual, workFolder } from './manual.ts';
+import { addVolumes, volumeFolder } from './node.ts';
+import { Release } from './release.ts';
 
 const ALL = '--selector=app.kubernetes.io/instance=quoin';
 const NUMBERS = [0, 1, 2];

@@ -1,10 +1,10 @@
 /** A Helm release as its user sees it: pods, volumes, logs and a Service. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type Client, type ClientOptions, connect } from '../../../src/programs/exports/client.js';
-import { eventually, httpGet } from '../../support/harness/index.js';
-import { field, kubectl, namespace, SLOWLY } from './commands.js';
-import { volumeFolder } from './node.js';
+import { type Client, type ClientOptions, connect } from '../../../src/programs/exports/client.ts';
+import { eventually, httpGet } from '../../support/harness/index.ts';
+import { field, kubectl, namespace, SLOWLY } from './commands.ts';
+import { volumeFolder } from './node.ts';
 
 interface Pod {
   readonly metadata: { name: string; uid: string; deletionTimestamp?: string };

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import type { Client } from '../../../src/programs/exports/client.js';
-import { eventually } from '../../support/harness/index.js';
-import { field, SLOWLY, step } from './commands.js';
-import { install } from './recovery.js';
-import type { Release } from './release.js';
+import type { Client } from '../../../src/programs/exports/client.ts';
+import { eventually } from '../../support/harness/index.ts';
+import { field, SLOWLY, step } from './commands.ts';
+import { install } from './recovery.ts';
+import type { Release } from './release.ts';
 
 const SYNCS = 'pwrite64,pwritev,pwritev2,fdatasync,fsync';
 /** A follower hides a stall for 8 MiB of writes. */

@@ -1,8 +1,8 @@
 /** Writes through a release's Service without end, and remembers what was acknowledged. */
 import assert from 'node:assert/strict';
-import { eventually, sleep } from '../../support/harness/index.js';
-import { SLOWLY } from './commands.js';
-import type { Release } from './release.js';
+import { eventually, sleep } from '../../support/harness/index.ts';
+import { SLOWLY } from './commands.ts';
+import type { Release } from './release.ts';
 
 const PAUSE_MS = 40;
 

@@ -9,7 +9,7 @@ import { closeSync, cpSync, mkdirSync, openSync, readdirSync, readFileSync, writ
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, test } from 'node:test';
-import { startServer } from '../../../src/programs/exports/server.js';
+import { startServer } from '../../../src/programs/exports/server.ts';
 import {
   eventually,
   freePort,
@@ -19,8 +19,8 @@ import {
   removeDir,
   runCommand,
   tempDir,
-} from '../../support/harness/index.js';
-import { exchangeOfTypes } from './exchange-of-types.js';
+} from '../../support/harness/index.ts';
+import { exchangeOfTypes } from './exchange-of-types.ts';
 
 const MINUTES = 60_000;
 /** Has git read the checkout of any owner. */
@@ -149,6 +149,7 @@ const TOOLS = ['esbuild@0.28.2', 'webpack@5.114.3', 'typescript@5.9.3'];
 async function checkExamples(project: string): Promise<void> {
   await run(project, 'npm', 'install', '--no-audit', '--no-fund', ...RUNNERS, ...TOOLS);
   cpSync(join(REPOSITORY_ROOT, 'examples'), join(project, 'examples'), { recursive: true });
+  writeFileSync(join(project, 'examples/package.json'), '{ "type": "module" }');
   const programs = [
     'service-discovery/discovery',
     'leader-job/job',
@@ -156,7 +157,7 @@ async function checkExamples(project: string): Promise<void> {
     'work-queue/worker',
     'node-test',
   ];
-  await run(project, 'node', '--test', ...programs.map((name) => `examples/${name}.test.mjs`));
+  await run(project, 'node', '--test', ...programs.map((name) => `examples/${name}.test.ts`));
   await run(project, 'npx', 'vitest', 'run', 'examples/vitest.test.ts');
   await run(project, 'npx', 'jest', '--testMatch', '**/jest.test.cjs');
   await run(project, 'npx', 'jest', '--testMatch', '**/jest.test.cjs', '--config', FAKED_FROM_THE_START);
@@ -170,7 +171,7 @@ async function checkExamplePrograms(project: string): Promise<void> {
   const env = { ...process.env, ETCD_ENDPOINTS: server.endpoints.join() };
   const children: ChildProcess[] = [];
   const prints = async (expected: RegExp, example: string, ...args: string[]): Promise<void> => {
-    const main = `examples/${example}/main.mjs`;
+    const main = `examples/${example}/main.ts`;
     const child = spawn('node', [main, ...args], {
       cwd: project,
       env,
@@ -185,12 +186,12 @@ async function checkExamplePrograms(project: string): Promise<void> {
   await prints(/^serving/, 'service-discovery', 'serve');
   await prints(/^hello from/, 'service-discovery', 'call');
   await prints(/^a issued invoice 1$/, 'leader-job', 'a');
-  await runCommand('node', ['examples/live-config/main.mjs', 'set', '{"rateLimit":5}'], {
+  await runCommand('node', ['examples/live-config/main.ts', 'set', '{"rateLimit":5}'], {
     cwd: project,
     env,
   });
   await prints(/"rateLimit":5/, 'live-config');
-  await runCommand('node', ['examples/work-queue/main.mjs', 'add', 'report'], { cwd: project, env });
+  await runCommand('node', ['examples/work-queue/main.ts', 'add', 'report'], { cwd: project, env });
   await prints(/^finished report$/, 'work-queue');
   for (const child of children.reverse()) {
     child.kill('SIGTERM');

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { REPOSITORY_ROOT, removeDir, runCommand } from '../../support/harness/index.js';
+import { REPOSITORY_ROOT, removeDir, runCommand } from '../../support/harness/index.ts';
 
 test('the reference matches the current doc comments', async () => {
   const folder = `dist/reference-${process.pid}`;
-  const script = join(REPOSITORY_ROOT, 'scripts/reference.mjs');
+  const script = join(REPOSITORY_ROOT, 'scripts/reference.ts');
   try {
     const { code, stderr } = await runCommand(process.execPath, [script, folder], { timeoutMs: 300_000 });
     assert.equal(code, 0, stderr);

@@ -7,9 +7,9 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
-import { startServer } from '../../../src/programs/exports/server.js';
-import { LAST_RELEASE } from '../../faults/robustness/released-program.js';
-import { freePort, REPOSITORY_ROOT, removeDir, runCommand } from '../../support/harness/index.js';
+import { startServer } from '../../../src/programs/exports/server.ts';
+import { LAST_RELEASE } from '../../faults/robustness/released-program.ts';
+import { freePort, REPOSITORY_ROOT, removeDir, runCommand } from '../../support/harness/index.ts';
 
 const RELEASE = LAST_RELEASE.commit;
 const GIT = ['-c', 'safe.directory=*', '-C', REPOSITORY_ROOT];
@@ -28,13 +28,14 @@ function released(path: string): string {
 
 function write(name: string, source: string): string {
   const faceOf = (face = 'quoin') =>
-    join(REPOSITORY_ROOT, 'dist/src/programs/exports', `${FACES[face as 'quoin']}.js`);
+    join(REPOSITORY_ROOT, 'src/programs/exports', `${FACES[face as 'quoin']}.ts`);
   const path = join(folder, name);
   mkdirSync(dirname(path), { recursive: true });
   const resolved = source
     .replace(/from 'quoin(?:\/(\w+))?'/g, (_, face?: string) => `from '${faceOf(face)}'`)
-    .replaceAll("'../../../src/", `'${REPOSITORY_ROOT}/dist/src/`)
-    .replaceAll("'../../support/", `'${REPOSITORY_ROOT}/dist/tests/support/`);
+    .replace(/(from '\.[^']*)\.js'/g, "$1.ts'")
+    .replaceAll("'../../../src/", `'${REPOSITORY_ROOT}/src/`)
+    .replaceAll("'../../support/", `'${REPOSITORY_ROOT}/tests/support/`);
   writeFileSync(path, resolved);
   return path;
 }
@@ -85,19 +86,25 @@ test(
       );
     }
     const language = {
-      target: 'ES2023',
-      lib: ['ES2023', 'ESNext.Disposable'],
+      target: 'ES2026',
+      lib: ['ES2026', 'ESNext.Disposable'],
       module: 'NodeNext',
       types: ['node'],
     };
-    const compilerOptions = { ...language, strict: true, skipLibCheck: true, rootDir: '.', outDir: 'out' };
+    const compilerOptions = {
+      ...language,
+      strict: true,
+      skipLibCheck: true,
+      noEmit: true,
+      allowImportingTsExtensions: true,
+    };
     write('tsconfig.json', JSON.stringify({ compilerOptions, include: ['*.ts'] }));
     await outputOf(join(REPOSITORY_ROOT, 'node_modules/typescript/bin/tsc'), '-p', folder);
     for (const [i, code] of examples.entries()) {
       const comments = [...code.matchAll(/console\.log\(.*\).*; \/\/ (.+)$/gm)].map((match) => match[1]);
-      assert.equal(await outputOf(`out/example${i}.js`), comments.join(' '));
+      assert.equal(await outputOf(`example${i}.ts`), comments.join(' '));
     }
-    await outputOf('out/simulate.js');
+    await outputOf('simulate.ts');
   },
 );
 

@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { archiveAt, archived, succeeds } from '../../features/backup/support.js';
+import { archiveAt, archived, succeeds } from '../../features/backup/support.ts';
 import {
   findInPath,
   MemberProcess,
@@ -12,7 +12,7 @@ import {
   runCommand,
   skipUnless,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const PYTHON = '/usr/bin/python3';
 const UNDER_FILTER = `

@@ -3,15 +3,15 @@ import assert from 'node:assert/strict';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { connect } from '../../../src/programs/exports/client.js';
-import { releasedProgram } from '../../faults/robustness/released-program.js';
+import { connect } from '../../../src/programs/exports/client.ts';
+import { releasedProgram } from '../../faults/robustness/released-program.ts';
 import {
   ClusterProcess,
   eventually,
   findServer,
   httpGet,
   type MemberProcess,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 const OLD = releasedProgram('66bfcc1');
 const NEW = findServer('quoin')!;

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import type { Rpcs } from '../../../src/clients/client/index.js';
-import type { LogOutline } from '../../../src/member/server/incarnation/log-outline.js';
-import { untilEqual } from '../../etcd/mixed/equality.js';
-import { releasedProgram } from '../../faults/robustness/released-program.js';
+import type { Rpcs } from '../../../src/clients/client/index.ts';
+import type { LogOutline } from '../../../src/member/server/incarnation/log-outline.ts';
+import { untilEqual } from '../../etcd/mixed/equality.ts';
+import { releasedProgram } from '../../faults/robustness/released-program.ts';
 import {
   archiveAt,
   archived,
@@ -14,7 +14,7 @@ import {
   clientOf,
   restoreFlagsOf,
   succeeds,
-} from '../../features/backup/support.js';
+} from '../../features/backup/support.ts';
 import {
   ClusterProcess,
   eventually,
@@ -22,7 +22,7 @@ import {
   MemberProcess,
   runCommand,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 /** A leaf of its own would be half empty. */
 const VALUE_BYTES = 4200;

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { currentOf, summarizeAll } from '../../../src/member/backup/index.js';
-import { releasedProgram } from '../../faults/robustness/released-program.js';
+import { currentOf, summarizeAll } from '../../../src/member/backup/index.ts';
+import { releasedProgram } from '../../faults/robustness/released-program.ts';
 import {
   archiveAt,
   archived,
@@ -12,7 +12,7 @@ import {
   FAST_ELECTIONS,
   metricOf,
   succeeds,
-} from '../../features/backup/support.js';
+} from '../../features/backup/support.ts';
 import {
   ClusterProcess,
   eventually,
@@ -20,7 +20,7 @@ import {
   MemberProcess,
   runCommand,
   tempDir,
-} from '../../support/harness/index.js';
+} from '../../support/harness/index.ts';
 
 test('a backup continues through a rolling upgrade from the last release and back', async (t) => {
   const released = releasedProgram();

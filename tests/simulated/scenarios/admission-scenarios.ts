@@ -1,11 +1,11 @@
 /** The rules by which a restored member admits its peers, one by one. `admission.test.ts` removes each of them. */
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers/promises';
-import { RESTORE_COMPARISONS_MAX, UNEVEN_COMPACTIONS_MAX } from '../../../src/member/lifecycle/limits.js';
-import type { LogOutline } from '../../../src/member/server/index.js';
-import type { Entry } from '../../../src/raft/index.js';
-import type { StateHash } from '../../../src/rpc/wire/index.js';
-import { ADDED, B, C, KEYS, OWN, type ScriptedPeer, ScriptedPeers } from './scripted-peers.js';
+import { RESTORE_COMPARISONS_MAX, UNEVEN_COMPACTIONS_MAX } from '../../../src/member/lifecycle/limits.ts';
+import type { LogOutline } from '../../../src/member/server/index.ts';
+import type { Entry } from '../../../src/raft/index.ts';
+import type { StateHash } from '../../../src/rpc/wire/index.ts';
+import { ADDED, B, C, KEYS, OWN, type ScriptedPeer, ScriptedPeers } from './scripted-peers.ts';
 
 export const SCENARIOS = new Map<string, () => Promise<void>>();
 

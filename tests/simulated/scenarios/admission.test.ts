@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { withPatches } from '../sim/patched-simulator.js';
-import { SCENARIOS } from './admission-scenarios.js';
+import { withPatches } from '../sim/patched-simulator.ts';
+import { SCENARIOS } from './admission-scenarios.ts';
 
 for (const [title, run] of SCENARIOS) test(title, run);
 
@@ -24,15 +24,15 @@ const MUTANTS: Record<string, [name: string, find: string, replace: string][]> =
     ['new writes are a difference', 'if (cluster.members.some(hasPublished))', 'if (false)'],
     ['a later revision is accepted', 'theirs.revision === state.revision', 'true'],
     ['a member may stay behind', 'revision < theirs.revision', 'false'],
-    ['other keys are confirmed', 'hashesDiffer(own, theirs)', 'false'],
+    ['other keys are confirmed', 'hashesDiffer(own, theirs!)', 'false'],
     ['a new compaction continues the count', 'hasMoved ? []', 'false ? []'],
     ['compactions may differ for ever', '=== UNEVEN_COMPACTIONS_MAX', '< 0'],
-    ['equal keys confirm nothing', 'own.hash === theirs.hash', 'false'],
+    ['equal keys confirm nothing', 'own.hash === theirs!.hash', 'false'],
     ['a contradiction is forgotten', '!wasContradicted', 'true'],
     ['uneven compactions use up the tries', '!isUneven ||', 'true ||'],
     ['new compactions use up no try', '|| hasMoved', ''],
     ['tries never end', 'counts ? 1 : 0', '0'],
-    ['an empty list clears others', '=> cluster.members.length > 0 &&', '=>'],
+    ['an empty list clears others', '  cluster.members.length > 0 &&', ''],
     ['an empty list clears its sender', 'response.cluster.members.length > 0', 'true'],
     ['no witness clears a suspect', 'listsAsPublished(each, id)', 'false'],
     ['silence clears a suspect', 'if (response === undefined)', 'if (!response) return true; if (false)'],
@@ -44,7 +44,7 @@ const MUTANTS: Record<string, [name: string, find: string, replace: string][]> =
     ['a sole member vets', 'cluster.list().length === 1', 'false'],
     ['a forced member vets', 'incarnation.id === undefined', 'true'],
     ['a start does not wait for the file', '), ids);', '), ids); return;'],
-    ['an admission does not wait for the file', '(tokensOf(peer)[0]);', '(tokensOf(peer)[0]); if (false)'],
+    ['an admission does not wait for the file', '(tokensOf(peer)[0]!);', '(tokensOf(peer)[0]!); if (false)'],
     ['a published member vets', '!hasPublished(cluster.get(member.options.memberId))', 'true'],
     ['each start records its state', '!isJustRestored(member)', 'false'],
     ['added members are not asked', 'incarnation.peers.isVetted(id)', 'false'],
@@ -53,7 +53,7 @@ const MUTANTS: Record<string, [name: string, find: string, replace: string][]> =
     ['a hash outlasts its process', 'known.instance === instance', 'true'],
     ['a hash may be newer than the list', 'hashed.includes(keys)', 'keys.response'],
     ['a hash is judged again', 'keys.verdict ??=', 'keys.verdict ='],
-    ['tokens are not recorded', 'incarnation.noteAdmitted(tokensOf(peer)[0])', ''],
+    ['tokens are not recorded', 'incarnation.noteAdmitted(tokensOf(peer)[0]!)', ''],
     ['a confirmation does not last', 'this.#comparison.triesLeft > 0', 'true'],
     ['a refused peer stays vetted', "incarnation.peers.note(id, { kind: 'refused' })", ''],
     ['no refused history is remembered', '&& isJustRestored(member))', '&& false)'],
@@ -94,7 +94,7 @@ for (const [file, mutants] of Object.entries(MUTANTS)) {
     test(`a scenario fails if ${name}`, async () => {
       const patched: { SCENARIOS: typeof SCENARIOS } = await withPatches(
         [{ file: `member/lifecycle/incarnation/${file}`, find, replace }],
-        'tests/simulated/scenarios/admission-scenarios.js',
+        'tests/simulated/scenarios/admission-scenarios.ts',
         (copy) => import(pathToFileURL(copy).href),
       );
       await assert.rejects(async () => {

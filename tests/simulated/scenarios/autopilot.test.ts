@@ -1,6 +1,6 @@
 /** Clusters that manage their own members. No operator sends a membership request. */
 import assert from 'node:assert/strict';
-import { scenario, type Three } from './cluster.js';
+import { scenario, type Three } from './cluster.ts';
 
 const PILOTED = { autopilot: {} };
 

@@ -1,12 +1,12 @@
 /** A lifecycle rule moves objects of a running backup to cold storage. */
 import assert from 'node:assert/strict';
-import { baseName, headName, partName, TIMELINES } from '../../../src/member/backup/format/names.js';
-import { summarizeAll } from '../../../src/member/backup/index.js';
-import { CHECK_INTERVAL_MS } from '../../../src/member/backup/limits.js';
-import { isForked, seniorOf } from '../../../src/member/backup/read/forks.js';
-import { expire } from '../../../src/member/backup/write/retention.js';
-import { test } from '../../support/fixtures/unhooked-test.js';
-import { Scene, ScriptedMember } from './scripted-backup.js';
+import { baseName, headName, partName, TIMELINES } from '../../../src/member/backup/format/names.ts';
+import { summarizeAll } from '../../../src/member/backup/index.ts';
+import { CHECK_INTERVAL_MS } from '../../../src/member/backup/limits.ts';
+import { isForked, seniorOf } from '../../../src/member/backup/read/forks.ts';
+import { expire } from '../../../src/member/backup/write/retention.ts';
+import { test } from '../../support/fixtures/unhooked-test.ts';
+import { Scene, ScriptedMember } from './scripted-backup.ts';
 
 const LATEST = { kind: 'latest' } as const;
 

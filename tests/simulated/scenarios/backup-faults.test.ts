@@ -1,10 +1,10 @@
 /** When a member reports that its backup cannot be restored, and when it stops. */
 import assert from 'node:assert/strict';
-import { collect } from '../../../src/member/backup/archive.js';
-import { BackupError, type RestoreFault } from '../../../src/member/backup/index.js';
-import { CHECK_INTERVAL_MS } from '../../../src/member/backup/limits.js';
-import { test } from '../../support/fixtures/unhooked-test.js';
-import { Scene, ScriptedMember } from './scripted-backup.js';
+import { collect } from '../../../src/member/backup/archive.ts';
+import { BackupError, type RestoreFault } from '../../../src/member/backup/index.ts';
+import { CHECK_INTERVAL_MS } from '../../../src/member/backup/limits.ts';
+import { test } from '../../support/fixtures/unhooked-test.ts';
+import { Scene, ScriptedMember } from './scripted-backup.ts';
 
 const DENIED: RestoreFault = { cause: 'denied', detail: 'HTTP 403 AccessDenied' };
 const UNAVAILABLE: RestoreFault = { cause: 'unavailable', detail: 'HTTP 503' };

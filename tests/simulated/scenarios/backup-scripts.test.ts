@@ -1,12 +1,12 @@
 /** Situations of a backup that random seeds reach too rarely. */
 import assert from 'node:assert/strict';
-import { AssertionError, decodeUtf8 } from '../../../src/base/stdx/index.js';
-import { baseName, gapName, segmentName, TIMELINES } from '../../../src/member/backup/format/names.js';
-import { jumpName } from '../../../src/member/backup/format/notes.js';
-import { summarizeAll, type Target } from '../../../src/member/backup/index.js';
-import { createTimeline } from '../../../src/member/backup/write/new-timeline.js';
-import { test } from '../../support/fixtures/unhooked-test.js';
-import { Scene, ScriptedMember } from './scripted-backup.js';
+import { AssertionError, decodeUtf8 } from '../../../src/base/stdx/index.ts';
+import { baseName, gapName, segmentName, TIMELINES } from '../../../src/member/backup/format/names.ts';
+import { jumpName } from '../../../src/member/backup/format/notes.ts';
+import { summarizeAll, type Target } from '../../../src/member/backup/index.ts';
+import { createTimeline } from '../../../src/member/backup/write/new-timeline.ts';
+import { test } from '../../support/fixtures/unhooked-test.ts';
+import { Scene, ScriptedMember } from './scripted-backup.ts';
 
 const DAY_MS = 86_400_000;
 const EVERYTHING = /./;

@@ -1,8 +1,8 @@
 /** Each incident of the backup's simulation on its own. The simulation compares every restore with its model. */
 import assert from 'node:assert/strict';
-import { test } from '../../support/fixtures/unhooked-test.js';
-import { simulateBackup } from '../sim/backup/backup-run.js';
-import type { Plan } from '../sim/backup/plan.js';
+import { test } from '../../support/fixtures/unhooked-test.ts';
+import { simulateBackup } from '../sim/backup/backup-run.ts';
+import type { Plan } from '../sim/backup/plan.ts';
 
 const CALM: Plan = {
   size: 1,

@@ -1,8 +1,8 @@
 /** Calls the services of one simulated member. It never retries, and a failed call rejects with the server's error text. */
 
-import { decodeLossless, encodeUtf8 } from '../../../src/base/stdx/index.js';
-import * as wire from '../../../src/rpc/wire/index.js';
-import type { SimHost } from '../../../src/simulation/sim/index.js';
+import { decodeLossless, encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import * as wire from '../../../src/rpc/wire/index.ts';
+import type { SimHost } from '../../../src/simulation/sim/index.ts';
 
 const TIMEOUT_MS = 10_000;
 const ROOT = { name: 'root', password: 'secret' };

@@ -1,16 +1,16 @@
 /** A cluster on simulated time that a test scripts step by step. Each machine runs the server's own supervisor and peer protocol. */
 
 import assert from 'node:assert/strict';
-import { Prng } from '../../../src/base/stdx/index.js';
-import type { FirstStart, HostParts } from '../../../src/simulation/sim/index.js';
-import { EventHash, EventQueue, noFaults, SimHost, SimNetwork } from '../../../src/simulation/sim/index.js';
-import { lastLogOf } from '../../../src/simulation/sim/last-log.js';
-import { TINY_SEGMENTS } from '../../../src/simulation/sim/options.js';
-import type { PortWrappers } from '../../../src/simulation/sim/port-wrappers.js';
-import { SimWeb } from '../../../src/simulation/sim/web/sim-web.js';
-import { test } from '../../support/fixtures/unhooked-test.js';
-import { environment } from '../sim/environment.js';
-import { Client } from './client.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import type { FirstStart, HostParts } from '../../../src/simulation/sim/index.ts';
+import { EventHash, EventQueue, noFaults, SimHost, SimNetwork } from '../../../src/simulation/sim/index.ts';
+import { lastLogOf } from '../../../src/simulation/sim/last-log.ts';
+import { TINY_SEGMENTS } from '../../../src/simulation/sim/options.ts';
+import type { PortWrappers } from '../../../src/simulation/sim/port-wrappers.ts';
+import { SimWeb } from '../../../src/simulation/sim/web/sim-web.ts';
+import { test } from '../../support/fixtures/unhooked-test.ts';
+import { environment } from '../sim/environment.ts';
+import { Client } from './client.ts';
 
 export const ELECTION_MS = 1000;
 const WAIT_MS_MAX = 120_000;

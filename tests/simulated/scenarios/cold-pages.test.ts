@@ -1,10 +1,10 @@
 /** A member's disk hangs while its old records are not in the page cache. */
 import assert from 'node:assert/strict';
-import { encodeUtf8 } from '../../../src/base/stdx/index.js';
-import * as wire from '../../../src/rpc/wire/index.js';
-import { GO_CLIENT } from '../../../src/simulation/sim/sim-call.js';
-import { PageCache } from '../../support/fixtures/mvcc/page-cache.js';
-import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
+import { encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import * as wire from '../../../src/rpc/wire/index.ts';
+import { GO_CLIENT } from '../../../src/simulation/sim/sim-call.ts';
+import { PageCache } from '../../support/fixtures/mvcc/page-cache.ts';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.ts';
 
 const AWAY = wire.Reason.DISK_STALLED.message;
 const key = encodeUtf8('old');

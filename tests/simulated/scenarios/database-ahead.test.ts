@@ -1,10 +1,10 @@
 /** The leader acts like an etcd member that has crashed: its snapshot announces an index before that of its database. */
 import assert from 'node:assert/strict';
-import { encodeUtf8 } from '../../../src/base/stdx/index.js';
-import { Source } from '../../../src/member/backup/write/source.js';
-import type { Snapshot } from '../../../src/raft/index.js';
-import { v2StoreOf } from '../../../src/store/formats/index.js';
-import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
+import { encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import { Source } from '../../../src/member/backup/write/source.ts';
+import type { Snapshot } from '../../../src/raft/index.ts';
+import { v2StoreOf } from '../../../src/store/formats/index.ts';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.ts';
 
 const TUNING = { snapshotCount: 20, snapshotCatchupEntries: 40 };
 const stateOf = (machine: Machine) => machine.process!.member.machine;

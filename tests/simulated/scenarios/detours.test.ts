@@ -1,8 +1,8 @@
 /** What passes through a relay while the link between the leader and a follower is broken, and who may be one. */
 import assert from 'node:assert/strict';
-import { GO_CLIENT } from '../../../src/simulation/sim/sim-call.js';
-import { transfer } from '../sim/failover/faults.js';
-import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
+import { GO_CLIENT } from '../../../src/simulation/sim/sim-call.ts';
+import { transfer } from '../sim/failover/faults.ts';
+import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.ts';
 
 const DETOUR = /the link to a peer is broken/;
 

@@ -1,9 +1,9 @@
 /** A member that is cut off, or whose disk is stalled, sends those clients elsewhere that move on. */
 import assert from 'node:assert/strict';
-import { encodeUtf8 } from '../../../src/base/stdx/index.js';
-import * as wire from '../../../src/rpc/wire/index.js';
-import { GO_CLIENT } from '../../../src/simulation/sim/sim-call.js';
-import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
+import { encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import * as wire from '../../../src/rpc/wire/index.ts';
+import { GO_CLIENT } from '../../../src/simulation/sim/sim-call.ts';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.ts';
 
 const AWAY = wire.Reason.DISK_STALLED.message;
 const NO_LEADER = wire.Reason.NO_LEADER.message;

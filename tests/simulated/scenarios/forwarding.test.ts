@@ -1,6 +1,6 @@
 /** A leader that holds proposals back, with clients on every member. */
 import assert from 'node:assert/strict';
-import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
+import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.ts';
 
 const MIB = 2 ** 20;
 /** The plan of a member with 256 MiB, at a smaller scale. */

@@ -1,6 +1,6 @@
 /** Two of five members stop at nearly the same time, and one of them leads. */
 import assert from 'node:assert/strict';
-import { ELECTION_MS, type Machine, type ScenarioCluster, scenario } from './cluster.js';
+import { ELECTION_MS, type Machine, type ScenarioCluster, scenario } from './cluster.ts';
 
 async function stopBoth(cluster: ScenarioCluster, gapMs: number): Promise<Machine> {
   const machines = await cluster.launch(5);

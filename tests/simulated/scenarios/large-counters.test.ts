@@ -1,12 +1,12 @@
 /** JavaScript's bitwise operators and typed arrays cut numbers to 32 bits. A cluster gets that far only after weeks. */
 import assert from 'node:assert/strict';
-import { encodeUtf8, Prng } from '../../../src/base/stdx/index.js';
-import { restoredImage } from '../../../src/simulation/sim/mistakes/restore.js';
-import { SCHEDULED_COMPACTION } from '../../../src/store/formats/snapshot/buckets.js';
-import { compactionMark, KeyRecords } from '../../../src/store/formats/snapshot/key-records.js';
-import { CRC32C, VerifiedBackend } from '../../../src/store/storage/index.js';
-import { environment } from '../sim/environment.js';
-import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
+import { encodeUtf8, Prng } from '../../../src/base/stdx/index.ts';
+import { restoredImage } from '../../../src/simulation/sim/mistakes/restore.ts';
+import { SCHEDULED_COMPACTION } from '../../../src/store/formats/snapshot/buckets.ts';
+import { compactionMark, KeyRecords } from '../../../src/store/formats/snapshot/key-records.ts';
+import { CRC32C, VerifiedBackend } from '../../../src/store/storage/index.ts';
+import { environment } from '../sim/environment.ts';
+import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.ts';
 
 const DAY_MS = 86_400_000;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { EMPTY_BYTES } from '../../../src/base/stdx/index.js';
-import { scenario } from './cluster.js';
+import { EMPTY_BYTES } from '../../../src/base/stdx/index.ts';
+import { scenario } from './cluster.ts';
 
 scenario('a snapshot that arrives after its follower has caught up changes nothing', async (cluster) => {
   const machines = await cluster.launch(3);

@@ -1,7 +1,7 @@
 /** Leases on simulated time, where the moment of an expiry can be asserted. */
 import assert from 'node:assert/strict';
-import { forgetPrivateState } from '../../../src/simulation/sim/nemesis/conversion.js';
-import { type Machine, scenario, type Three } from './cluster.js';
+import { forgetPrivateState } from '../../../src/simulation/sim/nemesis/conversion.ts';
+import { type Machine, scenario, type Three } from './cluster.ts';
 
 scenario('2,000 leases stay while they are kept alive, and then expire with their keys', async (cluster) => {
   const { client } = (await cluster.launch(1))[0]!;

@@ -1,9 +1,9 @@
 /** Calls of the lock and election services that are abandoned or delayed at the worst moment. */
 import assert from 'node:assert/strict';
-import { encodeUtf8 } from '../../../src/base/stdx/index.js';
-import * as wire from '../../../src/rpc/wire/index.js';
-import { tryLock } from '../../../src/simulation/sim/workload/impatient-client.js';
-import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
+import { encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import * as wire from '../../../src/rpc/wire/index.ts';
+import { tryLock } from '../../../src/simulation/sim/workload/impatient-client.ts';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.ts';
 
 const name = encodeUtf8('n');
 const lock = (lease: bigint) => ({

@@ -1,9 +1,9 @@
 /** An operator adds, replaces and removes members. */
 import assert from 'node:assert/strict';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { restoredImage } from '../../../src/simulation/sim/mistakes/restore.js';
-import { environment } from '../sim/environment.js';
-import { ELECTION_MS, type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { restoredImage } from '../../../src/simulation/sim/mistakes/restore.ts';
+import { environment } from '../sim/environment.ts';
+import { ELECTION_MS, type Machine, type ScenarioCluster, scenario, type Three } from './cluster.ts';
 
 /** A change is rejected until the connections are five seconds old. */
 const HEALTHY_AFTER_MS = 6000;

@@ -1,6 +1,6 @@
 /** Which NOSPACE alarms a member disarms without the autopilot, and when. */
 import assert from 'node:assert/strict';
-import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.ts';
 
 const TUNING = { scrubMs: 3_600_000, quotaBackendBytes: 1e6 };
 const VALUE = 'v'.repeat(60_000);

@@ -1,5 +1,5 @@
 /** Scripted clusters whose members have leader priorities. */
-import type { Machine, ScenarioCluster } from './cluster.js';
+import type { Machine, ScenarioCluster } from './cluster.ts';
 
 /** Starts one machine for each priority. */
 export async function launchWith<const P extends readonly number[]>(cluster: ScenarioCluster, priorities: P) {

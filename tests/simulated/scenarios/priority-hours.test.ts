@@ -3,8 +3,8 @@
  * fault for that long. To make hours cheap, the heartbeat interval is 2 s, and there is one put every ten seconds.
  */
 import assert from 'node:assert/strict';
-import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
-import { launchWith, leads, priorityHandovers } from './prioritized.js';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.ts';
+import { launchWith, leads, priorityHandovers } from './prioritized.ts';
 
 const HOUR_MS = 3_600_000;
 const HOURS = Number(process.env['QUOIN_PRIORITY_HOURS'] ?? 0.25);

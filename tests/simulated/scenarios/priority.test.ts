@@ -1,9 +1,9 @@
 /** Where the leadership goes when the members have priorities, and when it stays. */
 import assert from 'node:assert/strict';
-import { starve } from '../../../src/simulation/sim/nemesis/starve.js';
-import { deafen, transfer } from '../sim/failover/faults.js';
-import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
-import { launchWith, leads, priorityHandovers } from './prioritized.js';
+import { starve } from '../../../src/simulation/sim/nemesis/starve.ts';
+import { deafen, transfer } from '../sim/failover/faults.ts';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.ts';
+import { launchWith, leads, priorityHandovers } from './prioritized.ts';
 
 const MINUTE_MS = 60_000;
 /** Several times the probation of a favourite. */

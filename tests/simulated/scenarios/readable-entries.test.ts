@@ -1,7 +1,7 @@
 /** Whatever a caller sends, each entry that it causes can be read by Quoin and by etcd. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { TokenSigner } from '../../../src/base/platform/index.js';
+import type { TokenSigner } from '../../../src/base/platform/index.ts';
 import {
   ByteReader,
   ByteWriter,
@@ -9,25 +9,25 @@ import {
   encodeUtf8,
   isUtf8,
   Prng,
-} from '../../../src/base/stdx/index.js';
-import { Traffic, WatchTimes } from '../../../src/member/api/index.js';
-import { servicesOf } from '../../../src/member/assembly/services.js';
-import { Logins } from '../../../src/member/server/index.js';
-import { type Entry, EntryKind } from '../../../src/raft/index.js';
-import type { ServiceTable } from '../../../src/rpc/transport/index.js';
-import { Kind } from '../../../src/rpc/wire/field.js';
-import * as wire from '../../../src/rpc/wire/index.js';
-import { WatchableStore } from '../../../src/store/mvcc/index.js';
+} from '../../../src/base/stdx/index.ts';
+import { Traffic, WatchTimes } from '../../../src/member/api/index.ts';
+import { servicesOf } from '../../../src/member/assembly/services.ts';
+import { Logins } from '../../../src/member/server/index.ts';
+import { type Entry, EntryKind } from '../../../src/raft/index.ts';
+import type { ServiceTable } from '../../../src/rpc/transport/index.ts';
+import { Kind } from '../../../src/rpc/wire/field.ts';
+import * as wire from '../../../src/rpc/wire/index.ts';
+import { WatchableStore } from '../../../src/store/mvcc/index.ts';
 import {
   awkwardJson,
   awkwardNumber,
   awkwardProtobuf,
   awkwardText,
-} from '../../support/fixtures/api/awkward-requests.js';
-import { Exchange } from '../../support/fixtures/api/gateway-exchange.js';
-import { FakeCall } from '../../support/fixtures/api/service-fixture.js';
-import { etcdEntries } from '../../support/fixtures/server/entry-format.js';
-import { MEMBER_OPTIONS, MemberFixture, Outcome } from '../../support/fixtures/server/member-fixture.js';
+} from '../../support/fixtures/api/awkward-requests.ts';
+import { Exchange } from '../../support/fixtures/api/gateway-exchange.ts';
+import { FakeCall } from '../../support/fixtures/api/service-fixture.ts';
+import { etcdEntries } from '../../support/fixtures/server/entry-format.ts';
+import { MEMBER_OPTIONS, MemberFixture, Outcome } from '../../support/fixtures/server/member-fixture.ts';
 
 const { RequestKind } = wire;
 const CHOSEN_SEEDS = process.env['QUOIN_SCENARIO_SEEDS'];

@@ -1,6 +1,6 @@
 /** Linearizable reads in a quiet cluster, where only the heartbeats wake a member. */
 import assert from 'node:assert/strict';
-import { scenario } from './cluster.js';
+import { scenario } from './cluster.ts';
 
 /** Half of the heartbeat interval. A message takes 1 ms on average. */
 const PROMPT_MS = 50;

@@ -1,7 +1,7 @@
 /** Lease requests that a follower forwards to the leader. */
 import assert from 'node:assert/strict';
-import { deafen, transfer } from '../sim/failover/faults.js';
-import { type ScenarioCluster, scenario, type Three } from './cluster.js';
+import { deafen, transfer } from '../sim/failover/faults.ts';
+import { type ScenarioCluster, scenario, type Three } from './cluster.ts';
 
 const IDS = Array.from({ length: 200 }, (_, i) => BigInt(i + 1));
 /** Four connections would need 100 round trips of 2 ms for all of them. */

@@ -1,8 +1,8 @@
 /** Members that repair their own files. tests/faults/damage has the cases that depend on real files. */
 import assert from 'node:assert/strict';
-import { storedRecords } from '../../../src/simulation/sim/damage/inflict.js';
-import { MANIFEST_KEY } from '../../../src/store/storage/backend/integrity/manifest.js';
-import { ELECTION_MS, type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
+import { storedRecords } from '../../../src/simulation/sim/damage/inflict.ts';
+import { MANIFEST_KEY } from '../../../src/store/storage/backend/integrity/manifest.ts';
+import { ELECTION_MS, type Machine, type ScenarioCluster, scenario, type Three } from './cluster.ts';
 
 /** The logs no longer go back to the beginning, so a repair needs a peer. */
 const SHORT_LOGS = { snapshotCount: 5 };

@@ -1,10 +1,10 @@
 /** Restores that go wrong: from different snapshots, or beside members of the old cluster. */
 import assert from 'node:assert/strict';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { restoredImage } from '../../../src/simulation/sim/mistakes/restore.js';
-import type { MemoryBackend } from '../../../src/store/storage/index.js';
-import { environment } from '../sim/environment.js';
-import { ELECTION_MS, type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { restoredImage } from '../../../src/simulation/sim/mistakes/restore.ts';
+import type { MemoryBackend } from '../../../src/store/storage/index.ts';
+import { environment } from '../sim/environment.ts';
+import { ELECTION_MS, type Machine, type ScenarioCluster, scenario, type Three } from './cluster.ts';
 
 const FLAGS = { token: 'production' };
 const LINGER_MS = 5 * ELECTION_MS;

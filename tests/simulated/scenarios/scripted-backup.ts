@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
-import { encodeUtf8, Prng } from '../../../src/base/stdx/index.js';
+import { encodeUtf8, Prng } from '../../../src/base/stdx/index.ts';
 import {
   Archive,
   BackupError,
@@ -19,12 +19,12 @@ import {
   summarizeAll,
   type Target,
   Uploader,
-} from '../../../src/member/backup/index.js';
-import type { TimelineParts } from '../../../src/member/backup/write/new-timeline.js';
-import { Recorder } from '../../../src/member/backup/write/recorder.js';
-import { MemoryBackend } from '../../../src/store/storage/index.js';
-import { ManualClock } from '../../support/fixtures/manual-clock.js';
-import { EPOCH_MS, World } from '../sim/backup/world.js';
+} from '../../../src/member/backup/index.ts';
+import type { TimelineParts } from '../../../src/member/backup/write/new-timeline.ts';
+import { Recorder } from '../../../src/member/backup/write/recorder.ts';
+import { MemoryBackend } from '../../../src/store/storage/index.ts';
+import { ManualClock } from '../../support/fixtures/manual-clock.ts';
+import { EPOCH_MS, World } from '../sim/backup/world.ts';
 
 const SETTINGS = { intervalMs: 1000, baseIntervalMs: 1e12, retentionMs: 0, verifyIntervalMs: 0 };
 const TICK_MS = 250;

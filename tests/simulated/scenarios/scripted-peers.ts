@@ -1,20 +1,20 @@
 /** The admission loops of a restored member, with its real history file. A script plays its log and its peers, one poll at a time. */
 import { createHash } from 'node:crypto';
-import { Incarnation } from '../../../src/member/lifecycle/incarnation/incarnation.js';
+import { Incarnation } from '../../../src/member/lifecycle/incarnation/incarnation.ts';
 import {
   admitOwnMembers,
   keepOutUnpublished,
-} from '../../../src/member/lifecycle/incarnation/old-members.js';
+} from '../../../src/member/lifecycle/incarnation/old-members.ts';
 import {
   needsRestoreGuard,
   RestoreGuard,
   type RestoreGuardParts,
-} from '../../../src/member/lifecycle/incarnation/restore-guard.js';
-import type { MemberReport } from '../../../src/member/lifecycle/start/member-report.js';
-import type { PeerResponse } from '../../../src/member/lifecycle/start/peer-poller.js';
-import type { StateHash } from '../../../src/rpc/wire/index.js';
-import { MemoryDisk } from '../../../src/store/storage/index.js';
-import { ManualClock } from '../../support/fixtures/manual-clock.js';
+} from '../../../src/member/lifecycle/incarnation/restore-guard.ts';
+import type { MemberReport } from '../../../src/member/lifecycle/start/member-report.ts';
+import type { PeerResponse } from '../../../src/member/lifecycle/start/peer-poller.ts';
+import type { StateHash } from '../../../src/rpc/wire/index.ts';
+import { MemoryDisk } from '../../../src/store/storage/index.ts';
+import { ManualClock } from '../../support/fixtures/manual-clock.ts';
 
 export const [OWN, B, C, ADDED] = [1n, 2n, 3n, 4n];
 export const KEYS: StateHash = { revision: 10, compactRevision: -1, hash: 7 };

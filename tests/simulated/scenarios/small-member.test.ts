@@ -1,9 +1,9 @@
 /** Members with unequal memory. The data may take a quarter of these small sizes. */
 import assert from 'node:assert/strict';
-import type { Memory } from '../../../src/base/memory/index.js';
-import type { FirstStart } from '../../../src/simulation/sim/index.js';
-import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
-import { leads } from './prioritized.js';
+import type { Memory } from '../../../src/base/memory/index.ts';
+import type { FirstStart } from '../../../src/simulation/sim/index.ts';
+import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.ts';
+import { leads } from './prioritized.ts';
 
 const MIB = 2 ** 20;
 const [SMALL, LARGE] = [4 * MIB, 64 * MIB];

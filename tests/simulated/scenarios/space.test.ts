@@ -1,6 +1,6 @@
 /** Members that keep their databases in shape without an operator. */
 import assert from 'node:assert/strict';
-import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.ts';
 
 const PILOTED = { autopilot: {} };
 const VALUE = 'v'.repeat(900_000);

@@ -1,8 +1,8 @@
 /** Which simple tokens a member admits after an absence. */
 import assert from 'node:assert/strict';
-import { Logins } from '../../../src/member/server/index.js';
-import { DATA_DIR, TOKEN_TTL_MS } from '../../../src/simulation/sim/member-process.js';
-import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
+import { Logins } from '../../../src/member/server/index.ts';
+import { DATA_DIR, TOKEN_TTL_MS } from '../../../src/simulation/sim/member-process.ts';
+import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.ts';
 
 const LONG_MS = TOKEN_TTL_MS + 5000;
 const SHORT_MS = TOKEN_TTL_MS / 2;

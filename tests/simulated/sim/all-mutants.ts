@@ -1,25 +1,25 @@
 /** All mutants, and the seeds that have revealed them. */
 import { readFileSync } from 'node:fs';
-import { AUTOPILOT_MUTANTS } from './autopilot-mutants.js';
-import { BACKUP_MUTANTS } from './backup-mutants.js';
-import { CLUSTER_MUTANTS, type ClusterMutant } from './cluster-mutants.js';
-import { DAMAGE_MUTANTS } from './damage-mutants.js';
-import { ETCD_MUTANTS } from './etcd-mutants.js';
-import { FAILOVER_MUTANTS } from './failover-mutants.js';
-import { LATENCY_MUTANTS } from './latency-mutants.js';
-import { LIMIT_MUTANTS } from './limit-mutants.js';
-import { LINK_MUTANTS } from './link-mutants.js';
-import { LOCK_MUTANTS } from './lock-mutants.js';
-import { MISTAKE_MUTANTS } from './mistake-mutants.js';
-import { MUTANTS } from './mutants.js';
-import { PRIORITY_MUTANTS } from './priority-mutants.js';
-import { RENEWAL_MUTANTS } from './renewal-mutants.js';
+import { AUTOPILOT_MUTANTS } from './autopilot-mutants.ts';
+import { BACKUP_MUTANTS } from './backup-mutants.ts';
+import { CLUSTER_MUTANTS, type ClusterMutant } from './cluster-mutants.ts';
+import { DAMAGE_MUTANTS } from './damage-mutants.ts';
+import { ETCD_MUTANTS } from './etcd-mutants.ts';
+import { FAILOVER_MUTANTS } from './failover-mutants.ts';
+import { LATENCY_MUTANTS } from './latency-mutants.ts';
+import { LIMIT_MUTANTS } from './limit-mutants.ts';
+import { LINK_MUTANTS } from './link-mutants.ts';
+import { LOCK_MUTANTS } from './lock-mutants.ts';
+import { MISTAKE_MUTANTS } from './mistake-mutants.ts';
+import { MUTANTS } from './mutants.ts';
+import { PRIORITY_MUTANTS } from './priority-mutants.ts';
+import { RENEWAL_MUTANTS } from './renewal-mutants.ts';
 
 /** The simulated time of each seed. */
 export const MUTANT_MINUTES = 0.5;
 
 /** The seed, or the title of the scenario, that last revealed each mutant. Trying it first keeps the gate short. */
-export const RECORD = new URL('../../../../tests/simulated/sim/mutant-seeds.json', import.meta.url);
+export const RECORD = new URL('./mutant-seeds.json', import.meta.url);
 export const readRecordedSeeds = (): Record<string, number | string> =>
   JSON.parse(readFileSync(RECORD, 'utf8'));
 

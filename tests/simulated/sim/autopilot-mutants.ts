@@ -1,5 +1,5 @@
 /** Breaches of the rules for members without data, and of the autopilot's. */
-import type { ClusterMutant } from './cluster-mutants.js';
+import type { ClusterMutant } from './cluster-mutants.ts';
 
 function mutant(name: string, file: string, find: string, replace: string): ClusterMutant {
   return {

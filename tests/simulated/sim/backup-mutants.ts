@@ -1,6 +1,6 @@
 /** Breaches of the rules that keep an archive true. Only runs with a backup reveal them. */
-import type { ClusterMutant } from './cluster-mutants.js';
-import type { Patch } from './patched-simulator.js';
+import type { ClusterMutant } from './cluster-mutants.ts';
+import type { Patch } from './patched-simulator.ts';
 
 function mutant(name: string, seed: number, ...patches: Patch[]): ClusterMutant {
   return { name: `backup: ${name}`, patches, clients: { backup: true }, seed };
@@ -25,7 +25,11 @@ export const BACKUP_MUTANTS: readonly ClusterMutant[] = [
   // Each history has its own timeline.
   scripted(
     'links are not compared',
-    patch('format/link', 'contradicts = (a, b) =>', 'contradicts = (a, b) => false &&'),
+    patch(
+      'format/link',
+      'contradicts = (a: string, b: string): boolean =>',
+      'contradicts = (a: string, b: string): boolean => false &&',
+    ),
   ),
   mutant(
     'a parent that writes on is no fork',
@@ -35,7 +39,11 @@ export const BACKUP_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'a restore chooses a side of a fork',
     1,
-    patch('read/choice', 'function isRival(other, chosen, target) {', 'function isRival() { return false;'),
+    patch(
+      'read/choice',
+      'function isRival(other: Summary, chosen: Summary, target: Target): boolean {',
+      'function isRival() { return false;',
+    ),
   ),
   mutant(
     'a standby follows the newest timeline',
@@ -51,7 +59,7 @@ export const BACKUP_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'a restore ignores the notes about the clock',
     7,
-    patch('read/times', 'periodsOf(log, jumps,', 'periodsOf(log, [],'),
+    patch('read/times', 'periodsOf(\n    log,\n    jumps,', 'periodsOf(log, [],'),
   ),
   mutant(
     'a wrong clock is trusted after its correction',

@@ -1,8 +1,8 @@
 /** A few seeds with a continuous backup. */
 import assert from 'node:assert/strict';
-import { test } from '../../support/fixtures/unhooked-test.js';
-import { simulateBackup } from './backup/backup-run.js';
-import { overusedExemptions } from './backup/exemptions.js';
+import { test } from '../../support/fixtures/unhooked-test.ts';
+import { simulateBackup } from './backup/backup-run.ts';
+import { overusedExemptions } from './backup/exemptions.ts';
 
 test('restores equal the model under faults, and the runs are deterministic', async () => {
   let restores = 0;

@@ -1,5 +1,5 @@
 /** Breaches of consensus, each as the smallest change to the product's text that causes it. */
-import type { Patch } from './patched-simulator.js';
+import type { Patch } from './patched-simulator.ts';
 
 export interface ClusterMutant {
   readonly name: string;
@@ -130,12 +130,8 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant('a follower acknowledges before its write is durable', {
     file: 'raft/receive/append',
-    find: `function respond(raft, to, index) {
-    const { id, term } = raft;
-    raft.sendAfterAppend({`,
-    replace: `function respond(raft, to, index) {
-    const { id, term } = raft;
-    raft.send({`,
+    find: 'index: number): void {\n  const { id, term } = raft;\n  raft.sendAfterAppend({',
+    replace: 'index: number): void {\n  const { id, term } = raft;\n  raft.send({',
   }),
   mutant('a read index is given before the first commit of the term', {
     file: 'raft/leader/reads',
@@ -168,8 +164,8 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant('a read does not wait for the state', {
     file: 'member/server/read-barrier',
-    find: 'this.#confirmed[0].index <= appliedIndex',
-    replace: 'this.#confirmed[0].index >= 0',
+    find: 'this.#confirmed[0]!.index! <= appliedIndex',
+    replace: 'this.#confirmed[0]!.index! >= 0',
   }),
   mutant('a leader serves reads without a quorum', {
     file: 'member/server/sole-voter',

@@ -1,7 +1,7 @@
 /** Makes the members' reads miss the page cache. It has its own random numbers. */
-import { Prng } from '../../../src/base/stdx/index.js';
-import type { PortWrappers } from '../../../src/simulation/sim/port-wrappers.js';
-import { PageCache } from '../../support/fixtures/mvcc/page-cache.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import type { PortWrappers } from '../../../src/simulation/sim/port-wrappers.ts';
+import { PageCache } from '../../support/fixtures/mvcc/page-cache.ts';
 
 /** A kernel does not take a page that was used a moment ago. */
 const KEPT_MS_MIN = 200;

@@ -2,7 +2,7 @@
  * Breaches of the rules for finding and repairing damage. Seeds rarely depend on the rules for a donor's index or for a
  * partly written payload, so `repair-donor.test.ts` and `wal-damage.test.ts` guard those.
  */
-import type { ClusterMutant } from './cluster-mutants.js';
+import type { ClusterMutant } from './cluster-mutants.ts';
 
 function mutant(name: string, file: string, find: string, replace: string): ClusterMutant {
   return {
@@ -43,8 +43,8 @@ export const DAMAGE_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'the repair of a database drops the log',
     'member/lifecycle/repair/repair',
-    'if (log === undefined) {\n            await installWithNewLog',
-    'if (true) {\n            await installWithNewLog',
+    'if (log === undefined) {\n      await installWithNewLog',
+    'if (true) {\n      await installWithNewLog',
   ),
   mutant(
     'the mark of a repair stays',

@@ -1,5 +1,5 @@
 /** Breaches that only members who speak as etcd's do can commit: between them, in their log, and in their states. */
-import type { ClusterMutant } from './cluster-mutants.js';
+import type { ClusterMutant } from './cluster-mutants.ts';
 
 export const ETCD_MUTANTS: readonly ClusterMutant[] = [
   {

@@ -1,6 +1,6 @@
 /** One breach for each rule of failover. Most name the incident that reveals them; the others need random faults. */
-import type { ClusterMutant } from './cluster-mutants.js';
-import { INCIDENT_NAMES } from './failover/failover-run.js';
+import type { ClusterMutant } from './cluster-mutants.ts';
+import { INCIDENT_NAMES } from './failover/failover-run.ts';
 
 const RETRIES = 'member/server/failover/proposal-retries';
 const ELECTION = 'member/server/failover/early-election';
@@ -206,7 +206,7 @@ const ROWS: readonly Row[] = [
     'renewals wait for a frozen leader',
     'the leader freezes',
     'member/server/lease/lease-keeper',
-    'this.#withLeader.add(query);\n            query.forward(',
+    'this.#withLeader.add(query);\n      query.forward(',
     '; query.forward(',
   ],
   [

@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { Prng } from '../../../src/base/stdx/index.js';
-import { simulate } from '../../../src/simulation/sim/index.js';
-import { drawPlan } from '../../../src/simulation/sim/mistakes/plan.js';
-import type { ClusterMutant } from './cluster-mutants.js';
-import { environment } from './environment.js';
-import { INCIDENT_NAMES } from './failover/failover-run.js';
-import { SITUATIONS } from './latency/plan.js';
-import type { Mutant } from './mutants.js';
-import { type PatchedSimulator, patchedSimulator, withPatches } from './patched-simulator.js';
+import { Prng } from '../../../src/base/stdx/index.ts';
+import { simulate } from '../../../src/simulation/sim/index.ts';
+import { drawPlan } from '../../../src/simulation/sim/mistakes/plan.ts';
+import type { ClusterMutant } from './cluster-mutants.ts';
+import { environment } from './environment.ts';
+import { INCIDENT_NAMES } from './failover/failover-run.ts';
+import { SITUATIONS } from './latency/plan.ts';
+import type { Mutant } from './mutants.ts';
+import { type PatchedSimulator, patchedSimulator, withPatches } from './patched-simulator.ts';
 
 /** A patch that uses an outdated name fails every run, which shows nothing about the checks. */
 const STALE_PATCH = /is not defined|is not a function/;
@@ -116,7 +116,7 @@ export async function findClusterMutant(
 ): Promise<Finding | undefined> {
   const { patches, scenarios } = mutant;
   if (scenarios !== undefined)
-    return withPatches(patches, `tests/simulated/scenarios/${scenarios}.test.js`, async (file) =>
+    return withPatches(patches, `tests/simulated/scenarios/${scenarios}.test.ts`, async (file) =>
       playScenarios(file, typeof options.recorded === 'string' ? options.recorded : ''),
     );
   const own = { ...options, ...mutant.clients, first: options.first + (mutant.seed ?? 1) - 1 };

@@ -4,11 +4,11 @@
  */
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { MUTANT_MINUTES, PATCHING_MUTANTS, RECORD, readRecordedSeeds } from './all-mutants.js';
-import { INCIDENT_NAMES } from './failover/failover-run.js';
-import { type Finding, findClusterMutant, findMutant, type Search } from './find-mutant.js';
-import { SITUATIONS } from './latency/plan.js';
-import { MUTANTS } from './mutants.js';
+import { MUTANT_MINUTES, PATCHING_MUTANTS, RECORD, readRecordedSeeds } from './all-mutants.ts';
+import { INCIDENT_NAMES } from './failover/failover-run.ts';
+import { type Finding, findClusterMutant, findMutant, type Search } from './find-mutant.ts';
+import { SITUATIONS } from './latency/plan.ts';
+import { MUTANTS } from './mutants.ts';
 
 const { values } = parseArgs({
   options: {

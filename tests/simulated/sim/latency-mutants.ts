@@ -1,7 +1,7 @@
 /** Leaders that are unfair, or that hand over at the wrong time. Each names the situation that reveals it. */
-import type { ClusterMutant } from './cluster-mutants.js';
-import { SITUATIONS, type Situation } from './latency/plan.js';
-import type { Patch } from './patched-simulator.js';
+import type { ClusterMutant } from './cluster-mutants.ts';
+import { SITUATIONS, type Situation } from './latency/plan.ts';
+import type { Patch } from './patched-simulator.ts';
 
 const STALLED = 'member/server/stall/stalled-leader';
 const ALWAYS_URGENT: Patch = { file: STALLED, find: '|| isBlocked()', replace: '|| true' };
@@ -18,9 +18,9 @@ export const LATENCY_MUTANTS: readonly ClusterMutant[] = [
     'the disks are equal',
     {
       file: 'member/server/request-batcher',
-      find: '#propose(bytesMax) {',
+      find: '#propose(bytesMax: number): void {',
       replace:
-        "#propose(bytesMax) { if (this.#parts.node.role === 'leader' && this.#parts.writer.busy) return;",
+        "#propose(bytesMax: number): void { if (this.#parts.node.role === 'leader' && this.#parts.writer.busy) return;",
     },
     {
       file: 'member/server/member',

@@ -1,8 +1,8 @@
 /** A few seeds on slow disks and links. */
 import assert from 'node:assert/strict';
-import { test } from '../../support/fixtures/unhooked-test.js';
-import { simulateLatency } from './latency/latency-run.js';
-import { SITUATIONS } from './latency/plan.js';
+import { test } from '../../support/fixtures/unhooked-test.ts';
+import { simulateLatency } from './latency/latency-run.ts';
+import { SITUATIONS } from './latency/plan.ts';
 
 for (const situation of ['the backend has a backlog', 'compactions fall behind'] as const) {
   test(`when ${situation}, the leader holds proposals, and the run is deterministic`, async () => {

@@ -1,8 +1,8 @@
 /** Clients with leases, under crashes and faults of disks, network and clocks: no lease ends early. */
 import assert from 'node:assert/strict';
-import { simulate } from '../../../src/simulation/sim/index.js';
-import { test } from '../../support/fixtures/unhooked-test.js';
-import { environment } from './environment.js';
+import { simulate } from '../../../src/simulation/sim/index.ts';
+import { test } from '../../support/fixtures/unhooked-test.ts';
+import { environment } from './environment.ts';
 
 const MINUTES = 0.5;
 const CLIENTS = 4;

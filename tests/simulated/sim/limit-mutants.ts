@@ -1,5 +1,5 @@
 /** Faults that only small memory, auto-compaction, the index image and clients' snapshots can show. */
-import type { ClusterMutant } from './cluster-mutants.js';
+import type { ClusterMutant } from './cluster-mutants.ts';
 
 function mutant(name: string, file: string, find: string, replace: string, light = true): ClusterMutant {
   return { name: `limits: ${name}`, patches: [{ file, find, replace }], clients: { limits: true, light } };

@@ -1,6 +1,6 @@
 /** Breaches of the rules for repeated writes and for relays (docs/decisions/0025-a-broken-link.md). */
-import type { ClusterMutant } from './cluster-mutants.js';
-import { inIncident } from './failover-mutants.js';
+import type { ClusterMutant } from './cluster-mutants.ts';
+import { inIncident } from './failover-mutants.ts';
 
 export const LINK_MUTANTS: readonly ClusterMutant[] = [
   {

@@ -1,5 +1,5 @@
 /** Faults of the lock and election services that only clients who give up and retry can meet. */
-import type { ClusterMutant } from './cluster-mutants.js';
+import type { ClusterMutant } from './cluster-mutants.ts';
 
 function mutant(name: string, file: string, find: string, replace: string): ClusterMutant {
   const patches = [{ file: file.includes('/') ? file : `member/api/v3/concurrency/${file}`, find, replace }];

@@ -1,6 +1,6 @@
 /** Breaches of the rules by which no copy is given up without proof. Only operators' mistakes reveal them. */
-import type { ClusterMutant } from './cluster-mutants.js';
-import type { Patch } from './patched-simulator.js';
+import type { ClusterMutant } from './cluster-mutants.ts';
+import type { Patch } from './patched-simulator.ts';
 
 function mutant(name: string, seed: number, ...patches: Patch[]): ClusterMutant {
   return { name: `mistakes: ${name}`, patches, clients: { mistakes: true }, seed };
@@ -24,7 +24,7 @@ const RESTORED = 'member/lifecycle/incarnation/restored-state';
 const AUTOPILOT = 'member/lifecycle/autopilot';
 const NO_ENTRY_COMPARISON = returning(
   'member/server/incarnation/entry-comparison',
-  '    holds(message) {',
+  'holds(message: AppendMessage | HeartbeatMessage): boolean {',
   'false',
 );
 
@@ -33,7 +33,11 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'histories are not compared',
     73,
-    returning('member/lifecycle/incarnation/incarnation', '    differsFrom(other) {', 'false'),
+    returning(
+      'member/lifecycle/incarnation/incarnation',
+      'differsFrom(other: string | undefined): boolean {',
+      'false',
+    ),
     NO_ENTRY_COMPARISON,
   ),
   mutant(
@@ -48,14 +52,22 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'a member follows a leader that contradicts its log',
     97,
-    returning('member/server/incarnation/leader-check', '#entry(leader, index, term) {', ''),
+    returning(
+      'member/server/incarnation/leader-check',
+      '#entry(leader: bigint, index: number, term: number): void {',
+      '',
+    ),
     NO_ENTRY_COMPARISON,
   ),
   mutant('entries of one term are not compared', 3005, NO_ENTRY_COMPARISON),
   mutant(
     'a restored member votes for one of the old cluster',
     1779,
-    returning('member/lifecycle/incarnation/restored-state', 'function isJustRestored(member) {', 'false'),
+    returning(
+      'member/lifecycle/incarnation/restored-state',
+      'isJustRestored(member: Member): boolean {',
+      'false',
+    ),
   ),
   {
     name: 'mistakes: a member without data founds beside restored ones',
@@ -64,11 +76,14 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
     ],
     scenarios: 'membership',
   },
-  ofRestore('states are not compared', returning(RESTORED, 'function isSameState(a, b) {', 'true')),
+  ofRestore(
+    'states are not compared',
+    returning(RESTORED, 'isSameState(a: RestoredState, b: RestoredState): boolean {', 'true'),
+  ),
   ofRestore('leases are no part of the state', patch(RESTORED, 'of lessor.all()', 'of []')),
   ofRestore(
     'the keys of etcd are not compared',
-    returning(RULES, 'function judgeKeys(state, { cluster }, theirs) {', "'same'"),
+    returning(RULES, "theirs: StateHash | 'none'): Verdict {", "'same'"),
   ),
   ofRestore('a late member serves unchecked', patch(GUARD, 'this.#comparison.triesLeft > 0', 'false')),
   ofRestore('a restart ends the guard', patch(GUARD, 'if (incarnation.restore === undefined)', 'if (true)')),
@@ -88,7 +103,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   ),
   ofRestore(
     'streams without a history stay open',
-    returning('member/peer/etcd/etcd-links', '#reopenAfterVetting() {', ''),
+    returning('member/peer/etcd/etcd-links', '#reopenAfterVetting(): void {', ''),
   ),
   ofRestore(
     "a new history is not compared with the leader's",
@@ -98,7 +113,11 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'data is set aside without the word of a leader',
     1543,
-    returning(`${AUTOPILOT}/consent`, 'function lackOfConsent(standing, request) {', 'undefined'),
+    returning(
+      `${AUTOPILOT}/consent`,
+      'request: ConsentRequest,\n): Promise<string | undefined> {',
+      'undefined',
+    ),
   ),
   mutant(
     'any copy is deleted when room is needed',
@@ -143,7 +162,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
     2851,
     returning(
       `${AUTOPILOT}/evidence`,
-      'function mayBeHeard(responses, { cluster, report }, member) {',
+      'report }: RunningResponse,\n  member: ClusterMember,\n): boolean {',
       'false',
     ),
   ),
@@ -158,8 +177,8 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
     461,
     patch(
       'member/peer/etcd/admission',
-      'function incarnationRefusal(env, request) {',
-      `function incarnationRefusal(env, request) {
+      'incarnationRefusal(env: Responder, request: IncomingRequest): PeerResponse | undefined {',
+      `incarnationRefusal(env: Responder, request: IncomingRequest): PeerResponse | undefined {
       if (env.incarnation?.hasSplitOff(idOf(request.header('x-server-from')) ?? 0n))
         return { status: 410, headers: {}, body: 'the member has been permanently removed from the cluster' };`,
     ),
@@ -173,6 +192,10 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'a repair fetches a snapshot without room',
     20,
-    returning('member/lifecycle/copy-pruner', 'async prepareFor(holder) {', 'undefined'),
+    returning(
+      'member/lifecycle/copy-pruner',
+      'prepareFor(holder: Holdings): Promise<string | undefined> {',
+      'undefined',
+    ),
   ),
 ];

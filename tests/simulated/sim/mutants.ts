@@ -3,9 +3,9 @@
  * port, so the product has no switch for any of them.
  */
 
-import type { Disk } from '../../../src/base/platform/index.js';
-import type { MethodHandler, ServerCall, ServiceTable } from '../../../src/rpc/transport/index.js';
-import { PutRequest, RangeRequest, WatchResponse } from '../../../src/rpc/wire/index.js';
+import type { Disk } from '../../../src/base/platform/index.ts';
+import type { MethodHandler, ServerCall, ServiceTable } from '../../../src/rpc/transport/index.ts';
+import { PutRequest, RangeRequest, WatchResponse } from '../../../src/rpc/wire/index.ts';
 import {
   ackBeforeDurable,
   backendWith,
@@ -16,9 +16,9 @@ import {
   splitCommit,
   volatileCache,
   writeChanges,
-} from '../../../src/simulation/sim/index.js';
-import type { ReplaceableBackend } from '../../../src/store/mvcc/index.js';
-import type { MemoryDisk } from '../../../src/store/storage/index.js';
+} from '../../../src/simulation/sim/index.ts';
+import type { ReplaceableBackend } from '../../../src/store/mvcc/index.ts';
+import type { MemoryDisk } from '../../../src/store/storage/index.ts';
 
 export interface Mutant {
   readonly name: string;

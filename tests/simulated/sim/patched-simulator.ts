@@ -1,16 +1,17 @@
 /**
- * The simulator over a product that is wrong in one place: a copy of compiled modules with a piece of text replaced.
+ * The simulator over a product that is wrong in one place: a copy of its modules with a piece of text replaced.
  * So the product needs no switch for it, and a patch that no longer fits fails instead of changing nothing.
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { simulate } from '../../../src/simulation/sim/index.js';
-import type { simulateBackup } from './backup/backup-run.js';
-import type { simulateFailover } from './failover/failover-run.js';
-import type { simulateLatency } from './latency/latency-run.js';
+import { pathToFileURL } from 'node:url';
+import type { simulate } from '../../../src/simulation/sim/index.ts';
+import { REPOSITORY_ROOT as ROOT } from '../../support/harness/repository.ts';
+import type { simulateBackup } from './backup/backup-run.ts';
+import type { simulateFailover } from './failover/failover-run.ts';
+import type { simulateLatency } from './latency/latency-run.ts';
 
 export interface Patch {
   /** Below `src`, without its extension. */
@@ -23,11 +24,10 @@ export interface PatchedSimulator {
   readonly simulate: typeof simulate;
 }
 
-const BUILD = fileURLToPath(new URL('../../..', import.meta.url));
-/** An import or re-export of one of our modules, which the compiler writes on one line. */
-const IMPORT = /^((?:import|export)\b[^'"\n]*)['"](\.[^'"]+)['"]/gm;
+/** An import or re-export of one of our modules, unless it is only of types. */
+const IMPORT = /^((?:import|export) (?!type )(?:\{[^}]*\} from |\* as \w+ from )?)'(\.[^']+)'/gm;
 
-const pathOf = ({ file }: Patch): string => join(BUILD, 'src', `${file}.js`);
+const pathOf = ({ file }: Patch): string => join(ROOT, 'src', `${file}.ts`);
 
 function patched(text: string, { file, find, replace }: Patch): string {
   const parts = text.split(find);
@@ -61,12 +61,12 @@ function affectedBy(patches: readonly Patch[], entry: string): Set<string> {
   }
   const affected = new Set(patches.map(pathOf));
   for (const path of affected) for (const importer of importers.get(path) ?? []) affected.add(importer);
-  assert.ok(affected.has(entry), `${relative(BUILD, entry)} imports a patched module`);
+  assert.ok(affected.has(entry), `${relative(ROOT, entry)} imports a patched module`);
   return affected;
 }
 
 /**
- * Passes `use` the path of a copy of `entry`, a compiled module, that imports the patched product. Only the affected modules are
+ * Passes `use` the path of a copy of the module `entry` that imports the patched product. Only the affected modules are
  * copied, because copying and loading all of them takes longer than most simulations.
  */
 export async function withPatches<T>(
@@ -74,9 +74,9 @@ export async function withPatches<T>(
   entry: string,
   use: (copy: string) => Promise<T>,
 ): Promise<T> {
-  const affected = affectedBy(patches, join(BUILD, entry));
+  const affected = affectedBy(patches, join(ROOT, entry));
   const folder = mkdtempSync(join(tmpdir(), 'quoin-mutant-'));
-  const placeOf = (path: string): string => (affected.has(path) ? join(folder, relative(BUILD, path)) : path);
+  const placeOf = (path: string): string => (affected.has(path) ? join(folder, relative(ROOT, path)) : path);
   try {
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     for (const path of affected) {
@@ -108,23 +108,23 @@ export async function patchedSimulator(
   if (backup) {
     const run = await loadPatched<{ simulateBackup: typeof simulateBackup }>(
       patches,
-      'tests/simulated/sim/backup/backup-run.js',
+      'tests/simulated/sim/backup/backup-run.ts',
     );
     return { simulate: async ({ seed }) => run.simulateBackup(seed) };
   }
   if (failover) {
     const run = await loadPatched<{ simulateFailover: typeof simulateFailover }>(
       patches,
-      'tests/simulated/sim/failover/failover-run.js',
+      'tests/simulated/sim/failover/failover-run.ts',
     );
     return { simulate: async ({ seed }) => run.simulateFailover(seed) };
   }
   if (latency) {
     const run = await loadPatched<{ simulateLatency: typeof simulateLatency }>(
       patches,
-      'tests/simulated/sim/latency/latency-run.js',
+      'tests/simulated/sim/latency/latency-run.ts',
     );
     return { simulate: async ({ seed }) => run.simulateLatency(seed) };
   }
-  return loadPatched(patches, 'src/simulation/sim/index.js');
+  return loadPatched(patches, 'src/simulation/sim/index.ts');
 }

@@ -1,5 +1,5 @@
 /** One breach for each main rule of leader priorities. */
-import type { ClusterMutant } from './cluster-mutants.js';
+import type { ClusterMutant } from './cluster-mutants.ts';
 
 type Row = readonly [name: string, file: string, find: string, replace: string, scenarios?: string];
 

@@ -1,5 +1,5 @@
 /** One breach for each rule of forwarded renewals. */
-import type { ClusterMutant } from './cluster-mutants.js';
+import type { ClusterMutant } from './cluster-mutants.ts';
 
 const ROWS: readonly (readonly [name: string, file: string, find: string, replace: string])[] = [
   [

@@ -1,8 +1,8 @@
 /** A user whose rights come and go, under crashes and faults: what was taken away is gone at once, what was given is there. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate } from '../../../src/simulation/sim/index.js';
-import { environment } from './environment.js';
+import { simulate } from '../../../src/simulation/sim/index.ts';
+import { environment } from './environment.ts';
 
 const MINUTES = 0.5;
 const GUESTS = 4;

@@ -1,12 +1,12 @@
 /** Simulated members run under the supervisor and with failover, as a server does. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { Supervisor } from '../../../src/member/lifecycle/index.js';
-import { Member } from '../../../src/member/server/index.js';
-import { simulate as simulateCluster } from '../../../src/programs/exports/testing.js';
-import { LabRun, labScript } from '../../../src/simulation/lab/index.js';
-import { type SimulationResult, simulate } from '../../../src/simulation/sim/index.js';
-import { environment } from './environment.js';
+import { Supervisor } from '../../../src/member/lifecycle/index.ts';
+import { Member } from '../../../src/member/server/index.ts';
+import { simulate as simulateCluster } from '../../../src/programs/exports/testing.ts';
+import { LabRun, labScript } from '../../../src/simulation/lab/index.ts';
+import { type SimulationResult, simulate } from '../../../src/simulation/sim/index.ts';
+import { environment } from './environment.ts';
 
 /** Returns the switches that any member was started with during `run`. */
 async function switchesDuring(t: TestContext, run: () => Promise<unknown>): Promise<string[]> {

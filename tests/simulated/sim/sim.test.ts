@@ -1,10 +1,10 @@
 /** A few seeds of the simulator, and that it is deterministic. */
 import assert from 'node:assert/strict';
-import { type ObservedWorld, type SimulationResult, simulate } from '../../../src/simulation/sim/index.js';
-import { test } from '../../support/fixtures/unhooked-test.js';
-import { PATCHING_MUTANTS } from './all-mutants.js';
-import { environment } from './environment.js';
-import { assertFits } from './patched-simulator.js';
+import { type ObservedWorld, type SimulationResult, simulate } from '../../../src/simulation/sim/index.ts';
+import { test } from '../../support/fixtures/unhooked-test.ts';
+import { PATCHING_MUTANTS } from './all-mutants.ts';
+import { environment } from './environment.ts';
+import { assertFits } from './patched-simulator.ts';
 
 const MINUTES = 0.15;
 const SEEDS = Number(process.env['QUOIN_SIM_SEEDS'] ?? 12);

@@ -1,8 +1,8 @@
 /** Requests that are applied in slices of a few keys, with reads, watches, faults and restarts between them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate } from '../../../src/simulation/sim/index.js';
-import { environment } from './environment.js';
+import { simulate } from '../../../src/simulation/sim/index.ts';
+import { environment } from './environment.ts';
 
 const SEEDS = [1, 2];
 const MINUTES = 0.25;

@@ -1,8 +1,8 @@
 /** The promises of `quoin/testing`: whole clusters inside a test, under faults, by a clock that the test turns. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EtcdError } from '../../../src/programs/exports/client.js';
-import { simulate } from '../../../src/programs/exports/testing.js';
+import { EtcdError } from '../../../src/programs/exports/client.ts';
+import { simulate } from '../../../src/programs/exports/testing.ts';
 
 /** One run as text: equal texts, equal runs. */
 async function story(seed: number): Promise<string> {

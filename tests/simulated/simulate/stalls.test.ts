@@ -1,9 +1,9 @@
 /** A simulation never hangs silently, and a test controls each client's network and clock. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Etcd3 } from '../../../src/programs/exports/etcd3.js';
-import { simulate, simulatedEtcd3 } from '../../../src/programs/exports/testing.js';
-import { eventually, REPOSITORY_ROOT, runCommand } from '../../support/harness/index.js';
+import { Etcd3 } from '../../../src/programs/exports/etcd3.ts';
+import { simulate, simulatedEtcd3 } from '../../../src/programs/exports/testing.ts';
+import { eventually, REPOSITORY_ROOT, runCommand } from '../../support/harness/index.ts';
 
 test('a wait that cannot end fails, and says what it waits for', async () => {
   await using cluster = await simulate(1, { seed: 5, stallMs: 20 });

@@ -1,7 +1,7 @@
 /** `.ci/run explore`, with planted explorations. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { skip, startGate } from './gate.js';
+import { skip, startGate } from './gate.ts';
 
 /** A search that has failed does not run again, so these end long before their time is up. */
 const PLANTED = `

@@ -1,7 +1,7 @@
 /** Runs the functions of .ci/run with planted steps, and without installing or building anything. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { findInPath, REPOSITORY_ROOT, skipUnless, tempDir } from '../harness/index.js';
+import { findInPath, REPOSITORY_ROOT, skipUnless, tempDir } from '../harness/index.ts';
 
 export const skip = skipUnless(
   process.platform === 'linux' && ['bash', 'ps', 'flock'].every(findInPath),

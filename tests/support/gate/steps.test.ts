@@ -4,8 +4,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { eventually, REPOSITORY_ROOT } from '../harness/index.js';
-import { skip, startGate } from './gate.js';
+import { eventually, REPOSITORY_ROOT } from '../harness/index.ts';
+import { skip, startGate } from './gate.ts';
 
 /** A detached child, a child without the environment, and a blocked thread that SIGTERM cannot end. */
 const HANGS = `step_hangs() {
@@ -84,7 +84,7 @@ test('a step that has skipped its work is reported, and fails if it was asked fo
 });
 
 const list = (words: string): string[] =>
-  execFileSync(process.execPath, ['scripts/test.mjs', '--list', ...words.split(' ').filter(Boolean)], {
+  execFileSync(process.execPath, ['scripts/test.ts', '--list', ...words.split(' ').filter(Boolean)], {
     cwd: REPOSITORY_ROOT,
     encoding: 'utf8',
   })

@@ -1,11 +1,11 @@
-/** The verdicts of scripts/test-batches.mjs, on which the gate depends. */
+/** The verdicts of scripts/test-batches.ts, on which the gate depends. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { REPOSITORY_ROOT, tempDir } from '../harness/index.js';
+import { REPOSITORY_ROOT, tempDir } from '../harness/index.ts';
 
 const PASSES = `test('passes', () => {});`;
 const FAILS = `test('fails', () => { throw new Error(); });`;
@@ -23,7 +23,7 @@ function run(bodies: string[][], options: object) {
       return { name: `file${i}${k}`, path };
     }),
   );
-  const module = pathToFileURL(join(REPOSITORY_ROOT, 'scripts/test-batches.mjs'));
+  const module = pathToFileURL(join(REPOSITORY_ROOT, 'scripts/test-batches.ts'));
   const call = `runBatches(...${JSON.stringify([batches, { cwd, ...options }])})`;
   const program = `import(${JSON.stringify(module)}).then((m) => { process.exitCode = m.${call} ? 0 : 3; })`;
   const env = { ...process.env, NODE_TEST_CONTEXT: undefined };

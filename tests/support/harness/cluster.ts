@@ -11,12 +11,12 @@
  *     await cluster.stop();
  */
 import assert from 'node:assert/strict';
-import { freePort } from './free-port.js';
-import { type MemberOptions, MemberProcess } from './member-process.js';
-import type { Program } from './programs.js';
-import { decode, encode, type Message } from './proto-codec.js';
-import { RawClient } from './raw-client.js';
-import { eventually, WAIT_TIMEOUT_MS } from './wait.js';
+import { freePort } from './free-port.ts';
+import { type MemberOptions, MemberProcess } from './member-process.ts';
+import type { Program } from './programs.ts';
+import { decode, encode, type Message } from './proto-codec.ts';
+import { RawClient } from './raw-client.ts';
+import { eventually, WAIT_TIMEOUT_MS } from './wait.ts';
 
 type OwnOptions = Pick<MemberOptions, 'host' | 'dataDir' | 'logFile' | 'launcher'>;
 

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { WAIT_TIMEOUT_MS } from './wait.js';
+import { WAIT_TIMEOUT_MS } from './wait.ts';
 
 export interface CommandResult {
   readonly code: number | null;

@@ -1,6 +1,6 @@
 /** The unmodified etcdctl, every version that is installed (3.4 and 3.5 in continuous integration). */
 import { realpathSync } from 'node:fs';
-import { findEtcdProgram, findInPath, versionOf } from './programs.js';
+import { findEtcdProgram, findInPath, versionOf } from './programs.ts';
 
 export interface EtcdctlClient {
   readonly path: string;

@@ -1,6 +1,6 @@
 import { get, type IncomingMessage } from 'node:http';
 import { get as getSecurely } from 'node:https';
-import { type TlsAccess, tlsOptions } from './tls.js';
+import { type TlsAccess, tlsOptions } from './tls.ts';
 
 export interface HttpReply {
   readonly status: number;

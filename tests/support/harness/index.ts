@@ -1,19 +1,19 @@
-export { withBoxTables } from './box-tables.js';
-export { type ClusterOptions, ClusterProcess, type MemberStatus } from './cluster.js';
-export { type CommandOptions, type CommandResult, runCommand } from './command.js';
-export { type EtcdctlClient, installedEtcdctls } from './etcdctl-clients.js';
-export { freeBasePort, freePort } from './free-port.js';
-export { type HttpReply, httpGet } from './http-get.js';
-export { call, get, outcome, put, remove, revisionNow, revisionOf } from './kv.js';
+export { withBoxTables } from './box-tables.ts';
+export { type ClusterOptions, ClusterProcess, type MemberStatus } from './cluster.ts';
+export { type CommandOptions, type CommandResult, runCommand } from './command.ts';
+export { type EtcdctlClient, installedEtcdctls } from './etcdctl-clients.ts';
+export { freeBasePort, freePort } from './free-port.ts';
+export { type HttpReply, httpGet } from './http-get.ts';
+export { call, get, outcome, put, remove, revisionNow, revisionOf } from './kv.ts';
 export {
   describeExit,
   type ExitStatus,
   type MemberOptions,
   MemberProcess,
   type MemberTls,
-} from './member-process.js';
-export { type MetricFamily, metricSum, parseMetrics } from './metrics-text.js';
-export { type CertificateFiles, type CertificateOptions, TestAuthority } from './pki.js';
+} from './member-process.ts';
+export { type MetricFamily, metricSum, parseMetrics } from './metrics-text.ts';
+export { type CertificateFiles, type CertificateOptions, TestAuthority } from './pki.ts';
 export {
   findEtcdProgram,
   findEtcdServer,
@@ -23,7 +23,7 @@ export {
   type Program,
   programUnderTest,
   versionOf,
-} from './programs.js';
+} from './programs.ts';
 export {
   decode,
   encode,
@@ -32,13 +32,13 @@ export {
   type Scalar,
   type Value,
   varint,
-} from './proto-codec.js';
-export { RawClient, type RawClientOptions, type RawStream, type UnaryResponse } from './raw-client.js';
-export { render, renderBytes } from './render.js';
-export { REPOSITORY_ROOT } from './repository.js';
-export { skipUnless, skipWithoutServer } from './requirement.js';
-export { TcpRelay, type Valve, type Valves, withLatency } from './tcp-relay.js';
-export { removeDir, tempDir } from './temp-dir.js';
-export { channelCredentials, etcdctlFlags, type TlsAccess, tlsOptions } from './tls.js';
-export { UnreadOutput } from './unread-output.js';
-export { eventually, sleep, WAIT_TIMEOUT_MS } from './wait.js';
+} from './proto-codec.ts';
+export { RawClient, type RawClientOptions, type RawStream, type UnaryResponse } from './raw-client.ts';
+export { render, renderBytes } from './render.ts';
+export { REPOSITORY_ROOT } from './repository.ts';
+export { skipUnless, skipWithoutServer } from './requirement.ts';
+export { TcpRelay, type Valve, type Valves, withLatency } from './tcp-relay.ts';
+export { removeDir, tempDir } from './temp-dir.ts';
+export { channelCredentials, etcdctlFlags, type TlsAccess, tlsOptions } from './tls.ts';
+export { UnreadOutput } from './unread-output.ts';
+export { eventually, sleep, WAIT_TIMEOUT_MS } from './wait.ts';

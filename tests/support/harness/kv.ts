@@ -1,6 +1,6 @@
 /** The few calls that most tests need, on text keys, each failing loudly unless it succeeds. */
-import { decode, encode, type Message } from './proto-codec.js';
-import type { RawClient, UnaryResponse } from './raw-client.js';
+import { decode, encode, type Message } from './proto-codec.ts';
+import type { RawClient, UnaryResponse } from './raw-client.ts';
 
 const KV = '/etcdserverpb.KV';
 

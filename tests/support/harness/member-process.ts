@@ -6,12 +6,12 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import { freePort } from './free-port.js';
-import { httpGet } from './http-get.js';
-import { findServer, type Program } from './programs.js';
-import { tempDir } from './temp-dir.js';
-import type { TlsAccess } from './tls.js';
-import { eventually, WAIT_TIMEOUT_MS } from './wait.js';
+import { freePort } from './free-port.ts';
+import { httpGet } from './http-get.ts';
+import { findServer, type Program } from './programs.ts';
+import { tempDir } from './temp-dir.ts';
+import type { TlsAccess } from './tls.ts';
+import { eventually, WAIT_TIMEOUT_MS } from './wait.ts';
 
 export interface MemberOptions {
   /** The executable. Default: the one that is found for the program. */

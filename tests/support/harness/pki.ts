@@ -7,8 +7,8 @@ import { writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { Extension, X509Certificate } from '@peculiar/x509';
-import { loadX509Library } from '../../../src/host/node/tls/x509-library.js';
-import { tempDir } from './temp-dir.js';
+import { loadX509Library } from '../../../src/host/node/tls/x509-library.ts';
+import { tempDir } from './temp-dir.ts';
 
 /** Paths of PEM files. */
 export interface CertificateFiles {

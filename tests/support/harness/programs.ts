@@ -9,7 +9,7 @@
 import { execFileSync } from 'node:child_process';
 import { accessSync, constants, existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { REPOSITORY_ROOT } from './repository.js';
+import { REPOSITORY_ROOT } from './repository.ts';
 
 /** Which server a process runs; both take etcd's flags. */
 export type Program = 'etcd' | 'quoin';

@@ -3,7 +3,7 @@
  * field that is present, default or not, in the order given, so that a test can say exactly which bytes go out; the
  * decoder keeps what it does not know, so that a comparison sees it.
  */
-import { schemaOf } from './proto-schema.js';
+import { schemaOf } from './proto-schema.ts';
 
 export type Scalar = number | bigint | boolean | string | Uint8Array;
 export type Value = Scalar | Message | readonly Scalar[] | readonly Message[];

@@ -3,7 +3,7 @@
  * @grpc/grpc-js, so that the wire below the messages is an independent implementation.
  */
 import * as grpc from '@grpc/grpc-js';
-import { channelCredentials, type TlsAccess } from './tls.js';
+import { channelCredentials, type TlsAccess } from './tls.ts';
 
 export interface UnaryResponse {
   /** gRPC status code; 0 is OK. */

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import type { Message, Value } from './proto-codec.js';
+import type { Message, Value } from './proto-codec.ts';
 
 const BYTES_SHOWN_MAX = 64;
 

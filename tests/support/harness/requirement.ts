@@ -1,4 +1,4 @@
-import { findServer, type Program } from './programs.js';
+import { findServer, type Program } from './programs.ts';
 
 /**
  * Why a test must be skipped, in the shape `node:test` takes: `false` runs it, a text skips it with that reason.

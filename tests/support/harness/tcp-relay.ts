@@ -1,7 +1,7 @@
 /** A TCP relay on loopback. A test uses it to delay, throttle, hold or break the connections to a port. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { sleep } from './wait.js';
+import { sleep } from './wait.ts';
 
 /**
  * Called for each chunk in order, and with an empty chunk when the sender has closed. The chunk passes when the result

@@ -1,7 +1,7 @@
 /** How tests reach a member by TLS. */
 import { readFileSync } from 'node:fs';
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
-import { allowingAddresses } from '../../../src/host/tracing/server-name.js';
+import { allowingAddresses } from '../../../src/host/tracing/server-name.ts';
 
 /** Paths of PEM files. */
 export interface TlsAccess {

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { tempDir } from './temp-dir.js';
+import { tempDir } from './temp-dir.ts';
 
 /** A pipe for a member's standard output, which is read only on demand, like a log collector that stalls. */
 export class UnreadOutput {

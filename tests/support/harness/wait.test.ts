@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from './wait.js';
+import { eventually } from './wait.ts';
 
 test('a wait repeats after false and after an error, and resolves with any other result', async () => {
   const attempts = [() => false, () => assert.fail('not yet'), () => 0];

@@ -1,8 +1,8 @@
 /** One member for the length of a test. The index does not export this, because loading grpc-js takes time. */
-import { connect, type TestClient } from './clients/client.js';
-import { type MemberOptions, MemberProcess } from './member-process.js';
-import { programUnderTest } from './programs.js';
-import { RawClient } from './raw-client.js';
+import { connect, type TestClient } from './clients/client.ts';
+import { type MemberOptions, MemberProcess } from './member-process.ts';
+import { programUnderTest } from './programs.ts';
+import { RawClient } from './raw-client.ts';
 
 export interface MemberAndClients {
   readonly member: MemberProcess;

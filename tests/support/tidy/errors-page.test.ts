@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Reason } from '../../../src/rpc/wire/index.js';
-import { REPOSITORY_ROOT } from '../harness/repository.js';
+import { Reason } from '../../../src/rpc/wire/index.ts';
+import { REPOSITORY_ROOT } from '../harness/repository.ts';
 
 const read = (path: string): string => readFileSync(join(REPOSITORY_ROOT, path), 'utf8');
 const page = read('docs/reference/errors.md');

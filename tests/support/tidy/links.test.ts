@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { REPOSITORY_ROOT as root } from '../harness/repository.js';
-import { PAGES } from './pages.js';
+import { REPOSITORY_ROOT as root } from '../harness/repository.ts';
+import { PAGES } from './pages.ts';
 
 function proseOf(page: string): string {
   return readFileSync(join(root, page), 'utf8').replace(/^ *```.*?^ *```/gms, '');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { REPOSITORY_ROOT as root } from '../harness/repository.js';
+import { REPOSITORY_ROOT as root } from '../harness/repository.ts';
 
 const SIGNS = [
   /\b_(?:handle|parent|readableState|writableState|httpMessage)\b|\)\._[a-z]\w+/,

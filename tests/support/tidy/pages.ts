@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { REPOSITORY_ROOT as root } from '../harness/repository.js';
+import { REPOSITORY_ROOT as root } from '../harness/repository.ts';
 
 const FOLDERS = ['bench', 'deploy', 'docs', 'src', 'tests', 'web'];
 

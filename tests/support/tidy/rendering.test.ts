@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Parser } from 'commonmark';
-import { REPOSITORY_ROOT as root } from '../harness/repository.js';
-import { PAGES } from './pages.js';
+import { REPOSITORY_ROOT as root } from '../harness/repository.ts';
+import { PAGES } from './pages.ts';
 
 const FENCE = /^[\s>]*(?:```|~~~)/;
 const COMMAND = /^[\s>]*\$ /;

@@ -2,17 +2,17 @@
 
 import type { JSX } from '@solidjs/web';
 import { createMemo, For, Show } from 'solid-js';
-import type { Access } from '../../../src/admin/console/protocol.js';
-import { createLimit } from '../parts/more.js';
-import { Command, commandLine, Problem, rangeText } from '../parts/small.js';
-import { call } from '../shell/api.js';
-import { cluster } from '../shell/live.js';
-import { load, loadEvery } from '../shell/load.js';
-import { go, hrefWith, parameter } from '../shell/route.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { grantText } from './access-dialogs.js';
-import { Roles, Users } from './Lists.js';
+import type { Access } from '../../../src/admin/console/protocol.ts';
+import { createLimit } from '../parts/more.tsx';
+import { Command, commandLine, Problem, rangeText } from '../parts/small.tsx';
+import { call } from '../shell/api.ts';
+import { cluster } from '../shell/live.ts';
+import { load, loadEvery } from '../shell/load.ts';
+import { go, hrefWith, parameter } from '../shell/route.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { grantText } from './access-dialogs.tsx';
+import { Roles, Users } from './Lists.tsx';
 
 const REFRESH_MS = 5000;
 /** Each user and role costs a request. */

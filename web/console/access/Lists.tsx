@@ -2,13 +2,13 @@
 
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import { More } from '../parts/more.js';
-import { openSheet } from '../parts/sheet.js';
-import { rangeText } from '../parts/small.js';
-import { cluster, hasLeader } from '../shell/live.js';
-import { hrefWith } from '../shell/route.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import { More } from '../parts/more.tsx';
+import { openSheet } from '../parts/sheet.tsx';
+import { rangeText } from '../parts/small.tsx';
+import { cluster, hasLeader } from '../shell/live.ts';
+import { hrefWith } from '../shell/route.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 import {
   AddRole,
   DeleteRole,
@@ -20,7 +20,7 @@ import {
   RevokePermission,
   RevokeRole,
   type Shared,
-} from './access-dialogs.js';
+} from './access-dialogs.tsx';
 
 /** In a read-only console, the dialog gives the command. */
 function Opener(props: {

@@ -8,14 +8,14 @@ import {
   type GrantRow,
   lockoutBy,
   type Permission,
-} from '../../../src/admin/console/protocol.js';
-import { More } from '../parts/more.js';
-import { Confirm } from '../parts/sheet.js';
-import { Choice, commandLine, rangeText } from '../parts/small.js';
-import { call } from '../shell/api.js';
-import { cluster } from '../shell/live.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+} from '../../../src/admin/console/protocol.ts';
+import { More } from '../parts/more.tsx';
+import { Confirm } from '../parts/sheet.tsx';
+import { Choice, commandLine, rangeText } from '../parts/small.tsx';
+import { call } from '../shell/api.ts';
+import { cluster } from '../shell/live.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 export interface Shared {
   readonly access: Access;

@@ -2,11 +2,11 @@
 
 import type { JSX } from '@solidjs/web';
 import { createSignal, For, Show, untrack } from 'solid-js';
-import type { ChangeRow } from '../../../src/admin/console/protocol.js';
-import { More } from '../parts/more.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { Difference } from '../values/Difference.js';
+import type { ChangeRow } from '../../../src/admin/console/protocol.ts';
+import { More } from '../parts/more.tsx';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { Difference } from '../values/Difference.tsx';
 
 export const CHANGES_SHOWN = 50;
 const OPEN_CHANGES_MAX = 3;

@@ -2,13 +2,13 @@
 
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, For, Show } from 'solid-js';
-import { nameOfShown, shownName } from '../../../src/base/stdx/index.js';
-import { cluster } from '../shell/live.js';
-import { go, hrefWith, parameter } from '../shell/route.js';
-import { count } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { History } from './History.js';
-import { RestorePrefixButton } from './Restore.js';
+import { nameOfShown, shownName } from '../../../src/base/stdx/index.ts';
+import { cluster } from '../shell/live.ts';
+import { go, hrefWith, parameter } from '../shell/route.ts';
+import { count } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { History } from './History.tsx';
+import { RestorePrefixButton } from './Restore.tsx';
 
 const PERIODS = ['5', '15', '60', '1440'] as const;
 

@@ -1,18 +1,18 @@
 /** The changes of a key or a prefix, newest first, each with its diff and the ways back. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, For, Show, untrack } from 'solid-js';
-import type { HistoryPage, RevisionRow, Scope } from '../../../src/admin/console/protocol.js';
-import { createLimit, More } from '../parts/more.js';
-import { Problem, Restricted } from '../parts/small.js';
-import { call } from '../shell/api.js';
-import { cluster } from '../shell/live.js';
-import { load } from '../shell/load.js';
-import { href } from '../shell/route.js';
-import { clock, count, keyCount, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { Difference } from '../values/Difference.js';
-import { BRIEF_ROWS, historyFeed } from './history-feed.js';
-import { prefixOfChanges, WaysBack } from './WaysBack.js';
+import type { HistoryPage, RevisionRow, Scope } from '../../../src/admin/console/protocol.ts';
+import { createLimit, More } from '../parts/more.tsx';
+import { Problem, Restricted } from '../parts/small.tsx';
+import { call } from '../shell/api.ts';
+import { cluster } from '../shell/live.ts';
+import { load } from '../shell/load.ts';
+import { href } from '../shell/route.ts';
+import { clock, count, keyCount, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { Difference } from '../values/Difference.tsx';
+import { BRIEF_ROWS, historyFeed } from './history-feed.ts';
+import { prefixOfChanges, WaysBack } from './WaysBack.tsx';
 
 /** The list stands still for this long after the pointer has moved over it, so that a click hits what it aims at. */
 const POINTER_REST_MS = 1500;

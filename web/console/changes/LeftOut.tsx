@@ -1,9 +1,9 @@
 /** What a restore leaves out of the revisions that it takes back. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import type { LeftOutPreview } from '../../../src/admin/console/protocol.js';
-import { count, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import type { LeftOutPreview } from '../../../src/admin/console/protocol.ts';
+import { count, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 export function LeftOut(props: {
   readonly found: LeftOutPreview;

@@ -2,21 +2,21 @@
 
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, Show, untrack } from 'solid-js';
-import type { Scope, UndoPreview } from '../../../src/admin/console/protocol.js';
-import { Consent } from '../keys/long-work.js';
-import { createLimit } from '../parts/more.js';
-import { NumberInput } from '../parts/NumberInput.js';
-import { Confirm, openSheet } from '../parts/sheet.js';
-import { commandLine, Problem } from '../parts/small.js';
-import { CallError, call, sleep } from '../shell/api.js';
-import { cluster } from '../shell/live.js';
-import { load } from '../shell/load.js';
-import { lackingRight, mayChange } from '../shell/rights.js';
-import { count, keyCount, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { CHANGES_SHOWN, ChangeList } from './ChangeList.js';
-import { LeftOut } from './LeftOut.js';
-import { restoreWork } from './restore-work.js';
+import type { Scope, UndoPreview } from '../../../src/admin/console/protocol.ts';
+import { Consent } from '../keys/long-work.tsx';
+import { createLimit } from '../parts/more.tsx';
+import { NumberInput } from '../parts/NumberInput.tsx';
+import { Confirm, openSheet } from '../parts/sheet.tsx';
+import { commandLine, Problem } from '../parts/small.tsx';
+import { CallError, call, sleep } from '../shell/api.ts';
+import { cluster } from '../shell/live.ts';
+import { load } from '../shell/load.ts';
+import { lackingRight, mayChange } from '../shell/rights.ts';
+import { count, keyCount, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { CHANGES_SHOWN, ChangeList } from './ChangeList.tsx';
+import { LeftOut } from './LeftOut.tsx';
+import { restoreWork } from './restore-work.tsx';
 
 /** A plan reads every key, so it begins only when the typing pauses for this long. */
 const TYPING_MS = 200;

@@ -1,11 +1,11 @@
 /** The buttons of a row in a history. Each says what it restores, and is offered only if the user may do that. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import type { RevisionRow, Scope } from '../../../src/admin/console/protocol.js';
-import { openSheet } from '../parts/sheet.js';
-import { lackingRight, mayChange } from '../shell/rights.js';
-import { t } from '../texts/index.js';
-import { Restore } from './Restore.js';
+import type { RevisionRow, Scope } from '../../../src/admin/console/protocol.ts';
+import { openSheet } from '../parts/sheet.tsx';
+import { lackingRight, mayChange } from '../shell/rights.ts';
+import { t } from '../texts/index.ts';
+import { Restore } from './Restore.tsx';
 
 /** The prefix of a row's keys: whole parts of a key or else whole characters, and never less than is shown. */
 export function prefixOfChanges({ commonPrefix }: RevisionRow, { key }: Scope): string {

@@ -1,9 +1,9 @@
 /** The changes of a key or a prefix: older pages on request, and new changes as they happen. */
 import { createEffect, createMemo, createSignal } from 'solid-js';
-import type { HistoryPage, RevisionRow, Scope } from '../../../src/admin/console/protocol.js';
-import { asCallError, type CallError, call } from '../shell/api.js';
-import { cluster } from '../shell/live.js';
-import { load, onChanges } from '../shell/load.js';
+import type { HistoryPage, RevisionRow, Scope } from '../../../src/admin/console/protocol.ts';
+import { asCallError, type CallError, call } from '../shell/api.ts';
+import { cluster } from '../shell/live.ts';
+import { load, onChanges } from '../shell/load.ts';
 
 const ROWS_WANTED = 20;
 export const BRIEF_ROWS = 12;

@@ -1,13 +1,13 @@
 /** Applies the plan of a restore. The server carries it out, so it goes on if the page is closed. */
 import type { JSX } from '@solidjs/web';
 import { createSignal, onCleanup, Show } from 'solid-js';
-import type { UndoOutcome, UndoPreview } from '../../../src/admin/console/protocol.js';
-import { Consent, Progress, Report, type Step } from '../keys/long-work.js';
-import { keepReport } from '../parts/sheet.js';
-import { problemText } from '../parts/small.js';
-import { CallError, call, sleep } from '../shell/api.js';
-import { keyCount, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import type { UndoOutcome, UndoPreview } from '../../../src/admin/console/protocol.ts';
+import { Consent, Progress, Report, type Step } from '../keys/long-work.tsx';
+import { keepReport } from '../parts/sheet.tsx';
+import { problemText } from '../parts/small.tsx';
+import { CallError, call, sleep } from '../shell/api.ts';
+import { keyCount, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 const PROGRESS_MS = 500;
 

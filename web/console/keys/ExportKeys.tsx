@@ -1,14 +1,14 @@
 /** Downloads the keys below a prefix, all at one revision. */
 import type { JSX } from '@solidjs/web';
 import { createSignal, onCleanup, Show } from 'solid-js';
-import { FILE_FORMATS, type FileFormat, KeyFileWriter } from '../../../src/admin/key-file/index.js';
-import { announce, closeSheet, Sheet } from '../parts/sheet.js';
-import { Choice, Command, commandLine, download, Problem } from '../parts/small.js';
-import { asCallError, CallError, call } from '../shell/api.js';
-import { cluster } from '../shell/live.js';
-import { count, keyCount, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { Progress, type Step } from './long-work.js';
+import { FILE_FORMATS, type FileFormat, KeyFileWriter } from '../../../src/admin/key-file/index.ts';
+import { announce, closeSheet, Sheet } from '../parts/sheet.tsx';
+import { Choice, Command, commandLine, download, Problem } from '../parts/small.tsx';
+import { asCallError, CallError, call } from '../shell/api.ts';
+import { cluster } from '../shell/live.ts';
+import { count, keyCount, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { Progress, type Step } from './long-work.tsx';
 
 interface Wanted {
   readonly prefix: string;

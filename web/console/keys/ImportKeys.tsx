@@ -2,7 +2,7 @@
 
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, Show } from 'solid-js';
-import { BATCH_KEYS_MAX, type ChangeRow, type Comparison } from '../../../src/admin/console/protocol.js';
+import { BATCH_KEYS_MAX, type ChangeRow, type Comparison } from '../../../src/admin/console/protocol.ts';
 import {
   batchesOf,
   type FileEntry,
@@ -13,20 +13,20 @@ import {
   proposedPrefixes,
   readKeyFile,
   relocate,
-} from '../../../src/admin/key-file/index.js';
-import { encodeLossless } from '../../../src/base/stdx/index.js';
-import { CHANGES_SHOWN, ChangeList } from '../changes/ChangeList.js';
-import { createLimit } from '../parts/more.js';
-import { Confirm } from '../parts/sheet.js';
-import { FileField, Problem, Prose } from '../parts/small.js';
-import { CallError, call, sleep } from '../shell/api.js';
-import { load } from '../shell/load.js';
-import { lackingRight } from '../shell/rights.js';
-import { count, keyCount, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { whole } from '../values/Difference.js';
-import { BatchWriter, Consent, Progress, type Step, Writing } from './long-work.js';
-import { SlashWarning } from './SlashWarning.js';
+} from '../../../src/admin/key-file/index.ts';
+import { encodeLossless } from '../../../src/base/stdx/index.ts';
+import { CHANGES_SHOWN, ChangeList } from '../changes/ChangeList.tsx';
+import { createLimit } from '../parts/more.tsx';
+import { Confirm } from '../parts/sheet.tsx';
+import { FileField, Problem, Prose } from '../parts/small.tsx';
+import { CallError, call, sleep } from '../shell/api.ts';
+import { load } from '../shell/load.ts';
+import { lackingRight } from '../shell/rights.ts';
+import { count, keyCount, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { whole } from '../values/Difference.tsx';
+import { BatchWriter, Consent, Progress, type Step, Writing } from './long-work.tsx';
+import { SlashWarning } from './SlashWarning.tsx';
 
 /** A comparison reads every key, so it begins only when the typing pauses for this long. */
 const TYPING_MS = 300;

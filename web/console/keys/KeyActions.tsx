@@ -2,15 +2,15 @@
 
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import type { Entry } from '../../../src/admin/console/protocol.js';
-import { openSheet } from '../parts/sheet.js';
-import { WriteButton } from '../parts/small.js';
-import { ALL_KEYS, mayChangeSome } from '../shell/rights.js';
-import { t } from '../texts/index.js';
-import { kindOf } from '../values/formats.js';
-import { DeleteKey } from './delete-dialogs.js';
-import { UploadValue } from './key-dialogs.js';
-import { MoveKeys } from './MoveKeys.js';
+import type { Entry } from '../../../src/admin/console/protocol.ts';
+import { openSheet } from '../parts/sheet.tsx';
+import { WriteButton } from '../parts/small.tsx';
+import { ALL_KEYS, mayChangeSome } from '../shell/rights.ts';
+import { t } from '../texts/index.ts';
+import { kindOf } from '../values/formats.ts';
+import { DeleteKey } from './delete-dialogs.tsx';
+import { UploadValue } from './key-dialogs.tsx';
+import { MoveKeys } from './MoveKeys.tsx';
 
 export function KeyActions(props: {
   readonly name: string;

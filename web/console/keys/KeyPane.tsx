@@ -1,20 +1,20 @@
 /** One key: its facts, its value in several views, its history, and the editor. */
 import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, createSignal, For, Match, Show, Switch, untrack } from 'solid-js';
-import type { Entry } from '../../../src/admin/console/protocol.js';
-import { asciiLowerCase, encodeLossless, firstLiteralOf } from '../../../src/base/stdx/index.js';
-import { History } from '../changes/History.js';
-import { LeaseLinks } from '../leases/LeaseDialog.js';
-import { Choice, download, Problem, WriteButton } from '../parts/small.js';
-import { call } from '../shell/api.js';
-import { now } from '../shell/live.js';
-import { load, onChanges } from '../shell/load.js';
-import { mayChange } from '../shell/rights.js';
-import { go, hrefWith, parameter } from '../shell/route.js';
-import { bytes, count, duration, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { Code } from '../values/Code.js';
-import { draftOf } from '../values/drafts.js';
+import type { Entry } from '../../../src/admin/console/protocol.ts';
+import { asciiLowerCase, encodeLossless, firstLiteralOf } from '../../../src/base/stdx/index.ts';
+import { History } from '../changes/History.tsx';
+import { LeaseLinks } from '../leases/LeaseDialog.tsx';
+import { Choice, download, Problem, WriteButton } from '../parts/small.tsx';
+import { call } from '../shell/api.ts';
+import { now } from '../shell/live.ts';
+import { load, onChanges } from '../shell/load.ts';
+import { mayChange } from '../shell/rights.ts';
+import { go, hrefWith, parameter } from '../shell/route.ts';
+import { bytes, count, duration, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { Code } from '../values/Code.tsx';
+import { draftOf } from '../values/drafts.ts';
 import {
   foldManagedFields,
   indentedJson,
@@ -24,9 +24,9 @@ import {
   type View,
   viewsOf,
   visible,
-} from '../values/formats.js';
-import { KeyActions } from './KeyActions.js';
-import { ValueEditor } from './ValueEditor.js';
+} from '../values/formats.ts';
+import { KeyActions } from './KeyActions.tsx';
+import { ValueEditor } from './ValueEditor.tsx';
 
 /** A lease is renewed without a new revision, so its time is read again this often. */
 const LEASE_REFRESH_MS = 2000;

@@ -2,17 +2,17 @@
 
 import type { JSX } from '@solidjs/web';
 import { createMemo, Match, onCleanup, Show, Switch } from 'solid-js';
-import { encodeLossless, patternOfShown } from '../../../src/base/stdx/index.js';
-import { Choice } from '../parts/small.js';
-import { cluster } from '../shell/live.js';
-import { go, hrefWith, parameter } from '../shell/route.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { KeyPane } from './KeyPane.js';
-import { PrefixPane } from './PrefixPane.js';
-import { SearchView } from './SearchView.js';
-import { TreeView } from './TreeView.js';
-import { Tree } from './tree.js';
+import { encodeLossless, patternOfShown } from '../../../src/base/stdx/index.ts';
+import { Choice } from '../parts/small.tsx';
+import { cluster } from '../shell/live.ts';
+import { go, hrefWith, parameter } from '../shell/route.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { KeyPane } from './KeyPane.tsx';
+import { PrefixPane } from './PrefixPane.tsx';
+import { SearchView } from './SearchView.tsx';
+import { TreeView } from './TreeView.tsx';
+import { Tree } from './tree.ts';
 
 /** etcd has to send all keys for a search, so there it begins only when the typing pauses for this long. */
 const ETCD_TYPING_MS = 150;

@@ -2,19 +2,19 @@
 
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, For, Show } from 'solid-js';
-import { MOVE_KEYS_MAX, type MoveRow, type Scope } from '../../../src/admin/console/protocol.js';
-import { batchesOf } from '../../../src/admin/key-file/index.js';
-import { createLimit, More } from '../parts/more.js';
-import { Confirm } from '../parts/sheet.js';
-import { Problem } from '../parts/small.js';
-import { CallError, call, sleep } from '../shell/api.js';
-import { load } from '../shell/load.js';
-import { lackingRight } from '../shell/rights.js';
-import { count, keyCount, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { BatchWriter, Consent, Progress, type Step, Writing } from './long-work.js';
-import { SlashWarning } from './SlashWarning.js';
-import { select } from './TreeView.js';
+import { MOVE_KEYS_MAX, type MoveRow, type Scope } from '../../../src/admin/console/protocol.ts';
+import { batchesOf } from '../../../src/admin/key-file/index.ts';
+import { createLimit, More } from '../parts/more.tsx';
+import { Confirm } from '../parts/sheet.tsx';
+import { Problem } from '../parts/small.tsx';
+import { CallError, call, sleep } from '../shell/api.ts';
+import { load } from '../shell/load.ts';
+import { lackingRight } from '../shell/rights.ts';
+import { count, keyCount, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { BatchWriter, Consent, Progress, type Step, Writing } from './long-work.tsx';
+import { SlashWarning } from './SlashWarning.tsx';
+import { select } from './TreeView.tsx';
 
 const PREVIEW_KEYS = 8;
 /** A plan reads every key, so it begins only when the typing pauses for this long. */

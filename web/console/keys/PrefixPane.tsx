@@ -1,21 +1,21 @@
 /** A prefix, or all keys: how many there are, what can be done with them, and their latest changes. */
 import type { JSX } from '@solidjs/web';
 import { Match, Show, Switch } from 'solid-js';
-import { History } from '../changes/History.js';
-import { RestorePrefixButton } from '../changes/Restore.js';
-import { openSheet } from '../parts/sheet.js';
-import { Command, commandLine, WriteButton } from '../parts/small.js';
-import { call } from '../shell/api.js';
-import { load, onChanges } from '../shell/load.js';
-import { ALL_KEYS, mayChange, mayChangeSome } from '../shell/rights.js';
-import { href, hrefWith } from '../shell/route.js';
-import { keyCount, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { DeletePrefix } from './delete-dialogs.js';
-import { ExportKeys } from './ExportKeys.js';
-import { ImportKeys } from './ImportKeys.js';
-import { NewKey } from './key-dialogs.js';
-import { MoveKeys } from './MoveKeys.js';
+import { History } from '../changes/History.tsx';
+import { RestorePrefixButton } from '../changes/Restore.tsx';
+import { openSheet } from '../parts/sheet.tsx';
+import { Command, commandLine, WriteButton } from '../parts/small.tsx';
+import { call } from '../shell/api.ts';
+import { load, onChanges } from '../shell/load.ts';
+import { ALL_KEYS, mayChange, mayChangeSome } from '../shell/rights.ts';
+import { href, hrefWith } from '../shell/route.ts';
+import { keyCount, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { DeletePrefix } from './delete-dialogs.tsx';
+import { ExportKeys } from './ExportKeys.tsx';
+import { ImportKeys } from './ImportKeys.tsx';
+import { NewKey } from './key-dialogs.tsx';
+import { MoveKeys } from './MoveKeys.tsx';
 
 export function PrefixPane(props: { readonly prefix: string }): JSX.Element {
   const summary = load(

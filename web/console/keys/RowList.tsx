@@ -3,7 +3,7 @@
 import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, For } from 'solid-js';
 
-import { createVirtualRows } from './virtual-rows.js';
+import { createVirtualRows } from './virtual-rows.ts';
 
 export const ROW_HEIGHT = 28;
 

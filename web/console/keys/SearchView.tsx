@@ -1,17 +1,17 @@
 /** The hits of a search, as they are found. It says "none" only when it has searched everything. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, Show } from 'solid-js';
-import { BATCH_KEYS_MAX, type SearchPage } from '../../../src/admin/console/protocol.js';
-import { asciiLowerCase, firstLiteralOf, patternOfShown, printable } from '../../../src/base/stdx/index.js';
-import { Meter, Problem, Restricted } from '../parts/small.js';
-import { call, sleep } from '../shell/api.js';
-import { cluster, noteSearch } from '../shell/live.js';
-import { load, onChanges } from '../shell/load.js';
-import { parameter } from '../shell/route.js';
-import { count, percent, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { ROW_HEIGHT, RowList } from './RowList.js';
-import { select } from './TreeView.js';
+import { BATCH_KEYS_MAX, type SearchPage } from '../../../src/admin/console/protocol.ts';
+import { asciiLowerCase, firstLiteralOf, patternOfShown, printable } from '../../../src/base/stdx/index.ts';
+import { Meter, Problem, Restricted } from '../parts/small.tsx';
+import { call, sleep } from '../shell/api.ts';
+import { cluster, noteSearch } from '../shell/live.ts';
+import { load, onChanges } from '../shell/load.ts';
+import { parameter } from '../shell/route.ts';
+import { count, percent, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { ROW_HEIGHT, RowList } from './RowList.tsx';
+import { select } from './TreeView.tsx';
 
 /** The search pauses after this many hits, until the user asks for more. */
 const HITS_PER_ROUND = 1000;

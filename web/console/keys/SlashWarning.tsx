@@ -1,9 +1,9 @@
 /** Warns if a new prefix loses or doubles the slash before the rest of a key. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import { slashProblemOf } from '../../../src/admin/key-file/index.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import { slashProblemOf } from '../../../src/admin/key-file/index.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 /** `example` is a key with the prefix `from`. */
 export function SlashWarning(props: {

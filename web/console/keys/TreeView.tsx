@@ -1,16 +1,16 @@
 /** The tree, or with an empty separator the flat list. It follows changes while its rows stay where they are. */
 import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, Show, untrack } from 'solid-js';
-import type { ChildRow } from '../../../src/admin/console/protocol.js';
-import { Problem, Restricted } from '../parts/small.js';
-import { sleep } from '../shell/api.js';
-import { situation } from '../shell/live.js';
-import { onChanges } from '../shell/load.js';
-import { go, hrefWith, parameter } from '../shell/route.js';
-import { count, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { RowList } from './RowList.js';
-import type { Row, Tree } from './tree.js';
+import type { ChildRow } from '../../../src/admin/console/protocol.ts';
+import { Problem, Restricted } from '../parts/small.tsx';
+import { sleep } from '../shell/api.ts';
+import { situation } from '../shell/live.ts';
+import { onChanges } from '../shell/load.ts';
+import { go, hrefWith, parameter } from '../shell/route.ts';
+import { count, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { RowList } from './RowList.tsx';
+import type { Row, Tree } from './tree.ts';
 
 /** Rows do not move under a pointer that has moved within this time. */
 const POINTER_REST_MS = 800;

@@ -1,16 +1,16 @@
 /** Edits one value. Every keystroke goes into a draft, so that leaving the editor loses nothing. */
 import type { JSX } from '@solidjs/web';
 import { createSignal, Show, untrack } from 'solid-js';
-import type { Entry } from '../../../src/admin/console/protocol.js';
-import { openSheet } from '../parts/sheet.js';
-import { Choice } from '../parts/small.js';
-import { t } from '../texts/index.js';
-import { Code } from '../values/Code.js';
-import { draftOf, dropDraft, keepDraft } from '../values/drafts.js';
-import { JsonWarning } from '../values/edit-notices.js';
-import { languageOf } from '../values/formats.js';
-import { isIndentable } from '../values/layout.js';
-import { SaveKey } from './key-dialogs.js';
+import type { Entry } from '../../../src/admin/console/protocol.ts';
+import { openSheet } from '../parts/sheet.tsx';
+import { Choice } from '../parts/small.tsx';
+import { t } from '../texts/index.ts';
+import { Code } from '../values/Code.tsx';
+import { draftOf, dropDraft, keepDraft } from '../values/drafts.ts';
+import { JsonWarning } from '../values/edit-notices.tsx';
+import { languageOf } from '../values/formats.ts';
+import { isIndentable } from '../values/layout.ts';
+import { SaveKey } from './key-dialogs.tsx';
 
 interface EditorProps {
   readonly name: string;

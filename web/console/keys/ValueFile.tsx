@@ -1,9 +1,9 @@
 import type { JSX } from '@solidjs/web';
 import { createSignal, Show } from 'solid-js';
-import { decodeLossless } from '../../../src/base/stdx/index.js';
-import { FileField } from '../parts/small.js';
-import { bytes } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import { decodeLossless } from '../../../src/base/stdx/index.ts';
+import { FileField } from '../parts/small.tsx';
+import { bytes } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 /** etcd's default request limit, for which the console's own limit on requests is made. */
 const VALUE_BYTES_MAX = 1.5 * 1024 * 1024;

@@ -2,16 +2,16 @@
 
 import type { JSX } from '@solidjs/web';
 import { createSignal, Show } from 'solid-js';
-import type { Entry } from '../../../src/admin/console/protocol.js';
-import { createLimit, More } from '../parts/more.js';
-import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
-import { Command, commandLine, Problem, Prose } from '../parts/small.js';
-import { call } from '../shell/api.js';
-import { cluster } from '../shell/live.js';
-import { load } from '../shell/load.js';
-import { count, keyCount, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { Difference } from '../values/Difference.js';
+import type { Entry } from '../../../src/admin/console/protocol.ts';
+import { createLimit, More } from '../parts/more.tsx';
+import { Confirm, openSheet, Sheet } from '../parts/sheet.tsx';
+import { Command, commandLine, Problem, Prose } from '../parts/small.tsx';
+import { call } from '../shell/api.ts';
+import { cluster } from '../shell/live.ts';
+import { load } from '../shell/load.ts';
+import { count, keyCount, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { Difference } from '../values/Difference.tsx';
 
 const PREVIEW_KEYS = 8;
 

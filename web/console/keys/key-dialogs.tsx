@@ -2,21 +2,21 @@
 
 import type { JSX } from '@solidjs/web';
 import { createSignal, Show, untrack } from 'solid-js';
-import type { Entry } from '../../../src/admin/console/protocol.js';
-import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
-import { commandLine } from '../parts/small.js';
-import { asCallError, CallError, call, sleep } from '../shell/api.js';
-import { load } from '../shell/load.js';
-import { lackingRight } from '../shell/rights.js';
-import { count, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { Code } from '../values/Code.js';
-import { Difference, whole } from '../values/Difference.js';
-import { draftNewKey, draftOf } from '../values/drafts.js';
-import { JsonWarning, MergeOffer } from '../values/edit-notices.js';
-import { Consent } from './long-work.js';
-import { select } from './TreeView.js';
-import { ValueFile } from './ValueFile.js';
+import type { Entry } from '../../../src/admin/console/protocol.ts';
+import { Confirm, openSheet, Sheet } from '../parts/sheet.tsx';
+import { commandLine } from '../parts/small.tsx';
+import { asCallError, CallError, call, sleep } from '../shell/api.ts';
+import { load } from '../shell/load.ts';
+import { lackingRight } from '../shell/rights.ts';
+import { count, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { Code } from '../values/Code.tsx';
+import { Difference, whole } from '../values/Difference.tsx';
+import { draftNewKey, draftOf } from '../values/drafts.ts';
+import { JsonWarning, MergeOffer } from '../values/edit-notices.tsx';
+import { Consent } from './long-work.tsx';
+import { select } from './TreeView.tsx';
+import { ValueFile } from './ValueFile.tsx';
 
 /** No command is offered for a longer value. */
 const INLINE_CHARACTERS_MAX = 300;

@@ -1,12 +1,12 @@
 /** Work of many requests: its progress, the way to stop it, and the report of what was done if it ends early. */
 import type { JSX } from '@solidjs/web';
 import { createSignal, Show } from 'solid-js';
-import { sendInParts } from '../../../src/admin/key-file/index.js';
-import { keepReport } from '../parts/sheet.js';
-import { Meter } from '../parts/small.js';
-import { asCallError } from '../shell/api.js';
-import { count, keyCount } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import { sendInParts } from '../../../src/admin/key-file/index.ts';
+import { keepReport } from '../parts/sheet.tsx';
+import { Meter } from '../parts/small.tsx';
+import { asCallError } from '../shell/api.ts';
+import { count, keyCount } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 export interface Step {
   readonly step: 'reading' | 'comparing' | 'writing';

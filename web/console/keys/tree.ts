@@ -1,8 +1,8 @@
 /** The tree of keys: which levels are open, the pages loaded of each, and the rows that follow from them. */
 import { createMemo, createSignal } from 'solid-js';
-import type { ChildRow } from '../../../src/admin/console/protocol.js';
-import { compareBytes, encodeLossless } from '../../../src/base/stdx/index.js';
-import { asCallError, type CallError, call } from '../shell/api.js';
+import type { ChildRow } from '../../../src/admin/console/protocol.ts';
+import { compareBytes, encodeLossless } from '../../../src/base/stdx/index.ts';
+import { asCallError, type CallError, call } from '../shell/api.ts';
 
 const PAGE = 200;
 

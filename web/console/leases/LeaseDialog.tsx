@@ -2,17 +2,17 @@
 
 import type { JSX } from '@solidjs/web';
 import { createSignal, For, Show } from 'solid-js';
-import { type LeaseDetails, lockNameOf } from '../../../src/admin/console/protocol.js';
-import { Consent } from '../keys/long-work.js';
-import { createLimit, More } from '../parts/more.js';
-import { Confirm, leaveSheet, openSheet } from '../parts/sheet.js';
-import { commandLine, Problem } from '../parts/small.js';
-import { CallError, call } from '../shell/api.js';
-import { loadEvery } from '../shell/load.js';
-import { lackingRight } from '../shell/rights.js';
-import { href } from '../shell/route.js';
-import { duration, keyCount, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import { type LeaseDetails, lockNameOf } from '../../../src/admin/console/protocol.ts';
+import { Consent } from '../keys/long-work.tsx';
+import { createLimit, More } from '../parts/more.tsx';
+import { Confirm, leaveSheet, openSheet } from '../parts/sheet.tsx';
+import { commandLine, Problem } from '../parts/small.tsx';
+import { CallError, call } from '../shell/api.ts';
+import { loadEvery } from '../shell/load.ts';
+import { lackingRight } from '../shell/rights.ts';
+import { href } from '../shell/route.ts';
+import { duration, keyCount, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 const REFRESH_MS = 1000;
 const KEYS_SHOWN = 200;

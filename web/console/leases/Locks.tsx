@@ -2,17 +2,17 @@
 
 import type { JSX } from '@solidjs/web';
 import { createMemo, For, Show } from 'solid-js';
-import type { Contender } from '../../../src/admin/console/protocol.js';
-import { createLimit, More } from '../parts/more.js';
-import { Problem, Table } from '../parts/small.js';
-import { call } from '../shell/api.js';
-import { cluster, now } from '../shell/live.js';
-import { load, loadEvery, onChanges } from '../shell/load.js';
-import { mayChange } from '../shell/rights.js';
-import { go, href, parameter } from '../shell/route.js';
-import { count, duration, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { LeaseButton, lockHref } from './LeaseDialog.js';
+import type { Contender } from '../../../src/admin/console/protocol.ts';
+import { createLimit, More } from '../parts/more.tsx';
+import { Problem, Table } from '../parts/small.tsx';
+import { call } from '../shell/api.ts';
+import { cluster, now } from '../shell/live.ts';
+import { load, loadEvery, onChanges } from '../shell/load.ts';
+import { mayChange } from '../shell/rights.ts';
+import { go, href, parameter } from '../shell/route.ts';
+import { count, duration, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { LeaseButton, lockHref } from './LeaseDialog.tsx';
 
 /** A lease is renewed without a new revision. */
 const REFRESH_MS = 3000;

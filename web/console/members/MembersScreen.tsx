@@ -1,14 +1,14 @@
 /** Each member, and what an operation on it will cost before it is done. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import type { MemberRow } from '../../../src/admin/console/protocol.js';
-import { stateText } from '../overview/Ring.js';
-import { openSheet } from '../parts/sheet.js';
-import { cluster, hasLeader, isBlind } from '../shell/live.js';
-import { bytes, count, figure, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { AddLearner, MakeLeader, Promote, RemoveMember, SaveSnapshot } from './member-dialogs.js';
-import { ifStopped, isUp } from './what-if.js';
+import type { MemberRow } from '../../../src/admin/console/protocol.ts';
+import { stateText } from '../overview/Ring.tsx';
+import { openSheet } from '../parts/sheet.tsx';
+import { cluster, hasLeader, isBlind } from '../shell/live.ts';
+import { bytes, count, figure, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { AddLearner, MakeLeader, Promote, RemoveMember, SaveSnapshot } from './member-dialogs.tsx';
+import { ifStopped, isUp } from './what-if.ts';
 
 /** The sizes of cluster that the Lab simulates. */
 const [LAB_SIZE_MIN, LAB_SIZE_MAX] = [3, 7];

@@ -1,15 +1,15 @@
 /** The dialogs that change the members. */
 import type { JSX } from '@solidjs/web';
 import { createSignal } from 'solid-js';
-import type { MemberRow } from '../../../src/admin/console/protocol.js';
-import { shellWord } from '../../../src/base/stdx/index.js';
-import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
-import { Command, commandLine } from '../parts/small.js';
-import { call } from '../shell/api.js';
-import { cluster } from '../shell/live.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { ifPromoted, ifRemoved, type Outcome } from './what-if.js';
+import type { MemberRow } from '../../../src/admin/console/protocol.ts';
+import { shellWord } from '../../../src/base/stdx/index.ts';
+import { Confirm, openSheet, Sheet } from '../parts/sheet.tsx';
+import { Command, commandLine } from '../parts/small.tsx';
+import { call } from '../shell/api.ts';
+import { cluster } from '../shell/live.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { ifPromoted, ifRemoved, type Outcome } from './what-if.ts';
 
 type Props = { readonly member: MemberRow };
 

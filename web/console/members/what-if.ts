@@ -1,5 +1,5 @@
 /** What the loss or the removal of a member does to the majority. This is arithmetic on the current facts. */
-import type { MemberRow, Overview } from '../../../src/admin/console/protocol.js';
+import type { MemberRow, Overview } from '../../../src/admin/console/protocol.ts';
 
 type Counts = Pick<Overview, 'voters' | 'storingVoters'>;
 

@@ -1,10 +1,10 @@
 /** The last minutes: who led, and three figures. Each chart gives its current and its highest value as text. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, For, Show } from 'solid-js';
-import type { Sample } from '../../../src/admin/console/protocol.js';
-import { cluster, isBlind, samples } from '../shell/live.js';
-import { clock, duration, figure, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import type { Sample } from '../../../src/admin/console/protocol.ts';
+import { cluster, isBlind, samples } from '../shell/live.ts';
+import { clock, duration, figure, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 const SPAN_MS_MIN = 60_000;
 const [WIDTH, HEIGHT] = [300, 56];

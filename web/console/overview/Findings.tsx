@@ -1,14 +1,14 @@
 /** The findings of `doctor`, and what to do when the cluster rejects the console. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import type { FindingRow } from '../../../src/admin/console/protocol.js';
-import { language } from '../../kit/language.js';
-import { Command, Prose } from '../parts/small.js';
-import { cluster } from '../shell/live.js';
-import { href } from '../shell/route.js';
-import { chineseFinding } from '../texts/findings.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import type { FindingRow } from '../../../src/admin/console/protocol.ts';
+import { language } from '../../kit/language.ts';
+import { Command, Prose } from '../parts/small.tsx';
+import { cluster } from '../shell/live.ts';
+import { href } from '../shell/route.ts';
+import { chineseFinding } from '../texts/findings.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 export function Rejection(): JSX.Element {
   return (

@@ -2,18 +2,18 @@
 
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import type { BackupState, MemberRow } from '../../../src/admin/console/protocol.js';
-import { createLimit, More } from '../parts/more.js';
-import { Meter, Prose, Table } from '../parts/small.js';
-import { cluster, goneSince, hasLeader } from '../shell/live.js';
-import { OtherConsoles } from '../shell/OtherConsoles.js';
-import { bytes, clock, count, duration, figure, percent, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { Charts } from './Charts.js';
-import { Findings, Rejection } from './Findings.js';
-import { headline, subline, toneOf } from './headline.js';
-import { Ring, stateText } from './Ring.js';
-import { SlowRequests } from './SlowRequests.js';
+import type { BackupState, MemberRow } from '../../../src/admin/console/protocol.ts';
+import { createLimit, More } from '../parts/more.tsx';
+import { Meter, Prose, Table } from '../parts/small.tsx';
+import { cluster, goneSince, hasLeader } from '../shell/live.ts';
+import { OtherConsoles } from '../shell/OtherConsoles.tsx';
+import { bytes, clock, count, duration, figure, percent, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { Charts } from './Charts.tsx';
+import { Findings, Rejection } from './Findings.tsx';
+import { headline, subline, toneOf } from './headline.ts';
+import { Ring, stateText } from './Ring.tsx';
+import { SlowRequests } from './SlowRequests.tsx';
 
 const QUOTA_WARNING = 0.8;
 const EVENTS_SHOWN = 8;

@@ -1,12 +1,12 @@
 /** The members in a ring, drawn as in the Lab. A line joins the leader to each member that follows it, and a dotted one marks a broken link. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import type { MemberRow } from '../../../src/admin/console/protocol.js';
-import { MemberBody } from '../../kit/MemberBody.js';
-import { CROWN, MEMBER_RADIUS } from '../../kit/member-shape.js';
-import { cluster } from '../shell/live.js';
-import { duration, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import type { MemberRow } from '../../../src/admin/console/protocol.ts';
+import { MemberBody } from '../../kit/MemberBody.tsx';
+import { CROWN, MEMBER_RADIUS } from '../../kit/member-shape.ts';
+import { cluster } from '../shell/live.ts';
+import { duration, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 const LARGE_CHARACTERS_MAX = 5;
 const INSIDE_CHARACTERS_MAX = 7;

@@ -1,12 +1,12 @@
 /** The slow requests of the last minutes, each with the step that took most of its time. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import type { Overview } from '../../../src/admin/console/protocol.js';
-import { Table } from '../parts/small.js';
-import { cluster } from '../shell/live.js';
-import { clock, count, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { SLOW_REQUEST_TEXTS } from '../texts/slow-requests.js';
+import type { Overview } from '../../../src/admin/console/protocol.ts';
+import { Table } from '../parts/small.tsx';
+import { cluster } from '../shell/live.ts';
+import { clock, count, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { SLOW_REQUEST_TEXTS } from '../texts/slow-requests.ts';
 
 type SlowRequest = Overview['slowRequests'][number];
 

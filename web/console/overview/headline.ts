@@ -1,7 +1,7 @@
 /** The state of the cluster in one sentence, and what follows from it. */
-import { cluster } from '../shell/live.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import { cluster } from '../shell/live.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 export function toneOf(): 'good' | 'warn' | 'bad' {
   const { state } = cluster();

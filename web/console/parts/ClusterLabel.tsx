@@ -1,8 +1,8 @@
 /** Names the cluster, so that production is not taken for staging. */
 import type { JSX } from '@solidjs/web';
-import { cluster } from '../shell/live.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import { cluster } from '../shell/live.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 const ID_DIGITS = 6;
 

@@ -1,8 +1,8 @@
 /** The end of every list that can be partial: it says so, and leads to the rest. */
 import type { JSX } from '@solidjs/web';
 import { createSignal, Show } from 'solid-js';
-import { count } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import { count } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 /** The number of rows that the user wants. It doubles, so that reading a list anew each time costs little in all. */
 export function createLimit(first: number): [limit: () => number, raise: () => void] {

@@ -1,16 +1,16 @@
 /** The one dialog that may be open, and the frame of every dialog that changes something. */
 import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, createSignal, flush, onCleanup, onSettled, Show } from 'solid-js';
-import { Dialog } from '../../kit/Dialog.js';
-import { asCallError, type CallError, isOverdue, stopWaiting } from '../shell/api.js';
-import { cluster, mayWrite } from '../shell/live.js';
-import { IsPreview } from '../shell/load.js';
-import { route } from '../shell/route.js';
-import { ending } from '../shell/session.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { ClusterLine } from './ClusterLabel.js';
-import { Command, Guarded, Problem, problemText } from './small.js';
+import { Dialog } from '../../kit/Dialog.tsx';
+import { asCallError, type CallError, isOverdue, stopWaiting } from '../shell/api.ts';
+import { cluster, mayWrite } from '../shell/live.ts';
+import { IsPreview } from '../shell/load.ts';
+import { route } from '../shell/route.ts';
+import { ending } from '../shell/session.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { ClusterLine } from './ClusterLabel.tsx';
+import { Command, Guarded, Problem, problemText } from './small.tsx';
 
 const [sheet, setSheet] = createSignal<() => JSX.Element>();
 const [result, setResult] = createSignal('');

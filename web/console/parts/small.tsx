@@ -1,12 +1,12 @@
 /** Small parts that several screens use. */
 import type { JSX } from '@solidjs/web';
 import { createEffect, createSignal, Errored, For, Show } from 'solid-js';
-import type { KeyRangeRow } from '../../../src/admin/console/protocol.js';
-import { portableWord } from '../../../src/base/stdx/index.js';
-import type { CallError } from '../shell/api.js';
-import { cluster, mayWrite } from '../shell/live.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import type { KeyRangeRow } from '../../../src/admin/console/protocol.ts';
+import { portableWord } from '../../../src/base/stdx/index.ts';
+import type { CallError } from '../shell/api.ts';
+import { cluster, mayWrite } from '../shell/live.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 const COPIED_MS = 2000;
 

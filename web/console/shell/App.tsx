@@ -2,30 +2,30 @@
 
 import { dynamic, type JSX } from '@solidjs/web';
 import { createEffect, createSignal, For, flush, Match, onCleanup, Show, Switch } from 'solid-js';
-import { language } from '../../kit/language.js';
-import { Mark, Settings } from '../../kit/Settings.js';
-import { headline, toneOf } from '../overview/headline.js';
-import { OverviewScreen } from '../overview/OverviewScreen.js';
-import { ClusterLabel, clusterTitle } from '../parts/ClusterLabel.js';
-import { Result, Sheets } from '../parts/sheet.js';
-import { Guarded, Problem } from '../parts/small.js';
-import { count, duration, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { token } from './api.js';
-import { Login } from './Login.js';
-import { cluster, followCluster, goneSince, hasPicture, mayWrite, now, proxyFailure } from './live.js';
-import { OtherConsoles } from './OtherConsoles.js';
-import { ALL_KEYS, areRightsLoaded, followRights, mayChangeSome } from './rights.js';
-import { go, href, route, SCREENS } from './route.js';
-import { hasBegun, logOut } from './session.js';
+import { language } from '../../kit/language.ts';
+import { Mark, Settings } from '../../kit/Settings.tsx';
+import { headline, toneOf } from '../overview/headline.ts';
+import { OverviewScreen } from '../overview/OverviewScreen.tsx';
+import { ClusterLabel, clusterTitle } from '../parts/ClusterLabel.tsx';
+import { Result, Sheets } from '../parts/sheet.tsx';
+import { Guarded, Problem } from '../parts/small.tsx';
+import { count, duration, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { token } from './api.ts';
+import { Login } from './Login.tsx';
+import { cluster, followCluster, goneSince, hasPicture, mayWrite, now, proxyFailure } from './live.ts';
+import { OtherConsoles } from './OtherConsoles.tsx';
+import { ALL_KEYS, areRightsLoaded, followRights, mayChangeSome } from './rights.ts';
+import { go, href, route, SCREENS } from './route.ts';
+import { hasBegun, logOut } from './session.ts';
 
 /** The other screens are loaded this long after the first picture, so that they also open once the server is gone. */
 const LATER_PARTS_MS = 500;
 
-const [later, setLater] = createSignal<typeof import('./later-parts.js')>();
+const [later, setLater] = createSignal<typeof import('./later-parts.ts')>();
 const [hasLoadFailed, setLoadFailed] = createSignal(false);
 const loadLater = (): Promise<unknown> =>
-  import('./later-parts.js').then(setLater, () => setLoadFailed(true));
+  import('./later-parts.ts').then(setLater, () => setLoadFailed(true));
 
 function Loading(): JSX.Element {
   void loadLater();

@@ -1,13 +1,13 @@
 import type { JSX } from '@solidjs/web';
 import { createSignal, Match, onCleanup, Show, Switch } from 'solid-js';
-import type { LoginKind } from '../../../src/admin/console/protocol.js';
-import { Mark, Settings } from '../../kit/Settings.js';
-import { Problem } from '../parts/small.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { hasDrafts } from '../values/drafts.js';
-import { asCallError, type CallError, call, isFromProxy, setToken } from './api.js';
-import { ending } from './session.js';
+import type { LoginKind } from '../../../src/admin/console/protocol.ts';
+import { Mark, Settings } from '../../kit/Settings.tsx';
+import { Problem } from '../parts/small.tsx';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { hasDrafts } from '../values/drafts.ts';
+import { asCallError, type CallError, call, isFromProxy, setToken } from './api.ts';
+import { ending } from './session.ts';
 
 const ASK_AGAIN_MS = 2000;
 

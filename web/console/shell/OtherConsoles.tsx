@@ -1,8 +1,8 @@
 import type { JSX } from '@solidjs/web';
 import { For } from 'solid-js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { cluster } from './live.js';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { cluster } from './live.ts';
 
 /** Links to the consoles of the other members, as they were last known. */
 export function OtherConsoles(): JSX.Element {

@@ -6,7 +6,7 @@ import {
   HTTP_STATUS,
   type RequestOf,
   type ResponseOf,
-} from '../../../src/admin/console/protocol.js';
+} from '../../../src/admin/console/protocol.ts';
 
 /** `gone`: the console's own server does not respond. `blocked`: a proxy has rejected the request, with the status in `message`. */
 export class CallError extends Error {

@@ -1,7 +1,7 @@
 /** The picture of the cluster, which is polled while the tab is visible. */
 import { createEffect, createSignal, createStore, onSettled, reconcile, untrack } from 'solid-js';
-import type { Overview, Sample } from '../../../src/admin/console/protocol.js';
-import { asCallError, type CallError, call, isFromProxy, sleep, token } from './api.js';
+import type { Overview, Sample } from '../../../src/admin/console/protocol.ts';
+import { asCallError, type CallError, call, isFromProxy, sleep, token } from './api.ts';
 
 const POLL_MS = 500;
 /** A healthy cluster with this many requests per second is asked less often, unless its state changes. */

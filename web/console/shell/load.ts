@@ -8,8 +8,8 @@ import {
   untrack,
   useContext,
 } from 'solid-js';
-import { asCallError, type CallError, sleep } from './api.js';
-import { cluster, situation } from './live.js';
+import { asCallError, type CallError, sleep } from './api.ts';
+import { cluster, situation } from './live.ts';
 
 const REFRESH_MS_MIN = 700;
 /** etcd walks a whole range to count it, so a slow refresh is repeated less often. */

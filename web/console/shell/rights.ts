@@ -1,6 +1,6 @@
 /** What the user's roles allow. Where that cannot be found out, everything is offered, and the cluster decides. */
 import { createEffect, createSignal, onSettled } from 'solid-js';
-import type { Scope } from '../../../src/admin/console/protocol.js';
+import type { Scope } from '../../../src/admin/console/protocol.ts';
 import {
   clipSpans,
   EMPTY_BYTES,
@@ -9,12 +9,12 @@ import {
   type KeySpan,
   spanOfPrefix,
   spanOfRange,
-} from '../../../src/base/stdx/index.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { call } from './api.js';
-import { cluster, hasPicture, noteNewRights } from './live.js';
-import { loadEvery } from './load.js';
+} from '../../../src/base/stdx/index.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { call } from './api.ts';
+import { cluster, hasPicture, noteNewRights } from './live.ts';
+import { loadEvery } from './load.ts';
 
 const RIGHTS_MS = 5000;
 /** Nothing is offered until the server has responded. */

@@ -1,6 +1,6 @@
 /** Every view has an address in the fragment: `#/keys?key=/app/pay`. Bytes that are not text survive it. */
 import { createSignal } from 'solid-js';
-import { decodeLossless, encodeLossless } from '../../../src/base/stdx/index.js';
+import { decodeLossless, encodeLossless } from '../../../src/base/stdx/index.ts';
 
 export const SCREENS = ['overview', 'keys', 'changes', 'usage', 'members', 'access'] as const;
 export type Screen = (typeof SCREENS)[number];

@@ -3,10 +3,10 @@
  * A logout leaves a mark in the storage that all tabs share, so it also holds in a tab that was asleep or elsewhere.
  */
 import { createEffect, createRoot, createSignal, flush } from 'solid-js';
-import { t } from '../texts/index.js';
-import { drafts, dropAllDrafts } from '../values/drafts.js';
-import { asCallError, call, setToken, sleep, token } from './api.js';
-import { go, href, route } from './route.js';
+import { t } from '../texts/index.ts';
+import { drafts, dropAllDrafts } from '../values/drafts.ts';
+import { asCallError, call, setToken, sleep, token } from './api.ts';
+import { go, href, route } from './route.ts';
 
 /** Consoles below different paths of one proxy are different consoles. */
 const NAME = `quoin-console ${location.pathname}`;

@@ -1,6 +1,6 @@
 /** The findings of `doctor` in Chinese, by code and variant. The server's English text has the figures, and can be unfolded. */
-import type { FindingRow } from '../../../src/admin/console/protocol.js';
-import { REFUSAL_TEXTS } from './refusals.js';
+import type { FindingRow } from '../../../src/admin/console/protocol.ts';
+import { REFUSAL_TEXTS } from './refusals.ts';
 
 const LATER = '请先解决上面的问题，之后这里会给出处理步骤。';
 const SET_ASIDE = 'quoinutl copies set-aside --data-dir DIR';

@@ -1,6 +1,6 @@
 /** Numbers, times and untrusted text as the page shows them. */
-import { shownName } from '../../../src/base/stdx/index.js';
-import { t } from './index.js';
+import { shownName } from '../../../src/base/stdx/index.ts';
+import { t } from './index.ts';
 
 const UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
 const WHOLE = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });

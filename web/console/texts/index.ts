@@ -1,12 +1,12 @@
 /** The console's texts. Each is a pair of English and Chinese. */
-import { filled, language, type TextValues } from '../../kit/language.js';
-import { ADMIN_TEXTS } from './admin.js';
-import { CLUSTER_TEXTS } from './cluster.js';
-import { KEY_TEXTS } from './keys.js';
-import { PAGE_TEXTS } from './page.js';
-import { SLOW_REQUEST_TEXTS } from './slow-requests.js';
-import { TRANSFER_TEXTS } from './transfer.js';
-import { VALUE_TEXTS } from './values.js';
+import { filled, language, type TextValues } from '../../kit/language.ts';
+import { ADMIN_TEXTS } from './admin.ts';
+import { CLUSTER_TEXTS } from './cluster.ts';
+import { KEY_TEXTS } from './keys.ts';
+import { PAGE_TEXTS } from './page.ts';
+import { SLOW_REQUEST_TEXTS } from './slow-requests.ts';
+import { TRANSFER_TEXTS } from './transfer.ts';
+import { VALUE_TEXTS } from './values.ts';
 
 const TEXTS = {
   ...TRANSFER_TEXTS,

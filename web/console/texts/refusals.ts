@@ -1,5 +1,5 @@
 /** The causes and remedies of refusals in Chinese. */
-import type { RefusalReason } from '../../../src/admin/console/protocol.js';
+import type { RefusalReason } from '../../../src/admin/console/protocol.ts';
 
 const WRITE_LESS = '请检查磁盘延迟和 CPU 限额，并用 quoinctl top 找出负载最重的客户端。';
 

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { REPOSITORY_ROOT } from '../../../tests/support/harness/repository.js';
-import { ADMIN_TEXTS } from './admin.js';
-import { CLUSTER_TEXTS } from './cluster.js';
-import { FINDINGS } from './findings.js';
-import { KEY_TEXTS } from './keys.js';
-import { PAGE_TEXTS } from './page.js';
-import { TRANSFER_TEXTS } from './transfer.js';
-import { VALUE_TEXTS } from './values.js';
+import { REPOSITORY_ROOT } from '../../../tests/support/harness/repository.ts';
+import { ADMIN_TEXTS } from './admin.ts';
+import { CLUSTER_TEXTS } from './cluster.ts';
+import { FINDINGS } from './findings.ts';
+import { KEY_TEXTS } from './keys.ts';
+import { PAGE_TEXTS } from './page.ts';
+import { TRANSFER_TEXTS } from './transfer.ts';
+import { VALUE_TEXTS } from './values.ts';
 
 test('both languages name the same values', () => {
   const placeholders = (text: string): string[] => [...new Set(text.match(/\{\w+\}/g))].sort();

@@ -1,5 +1,5 @@
 /** Export, import, copy, rename and deletion, and the commands that the page offers. */
-import { FILE_PROBLEMS, type FileProblem } from '../../../src/admin/key-file/index.js';
+import { FILE_PROBLEMS, type FileProblem } from '../../../src/admin/key-file/index.ts';
 
 const CHINESE_FILE_PROBLEMS: Readonly<Record<FileProblem, string>> = {
   empty: '文件是空的。',

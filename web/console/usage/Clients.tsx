@@ -2,14 +2,14 @@
 
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import type { ClientRow } from '../../../src/admin/console/protocol.js';
-import { createLimit, More } from '../parts/more.js';
-import { Problem, Table } from '../parts/small.js';
-import { call, sleep } from '../shell/api.js';
-import { cluster } from '../shell/live.js';
-import { load } from '../shell/load.js';
-import { count, figure, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import type { ClientRow } from '../../../src/admin/console/protocol.ts';
+import { createLimit, More } from '../parts/more.tsx';
+import { Problem, Table } from '../parts/small.tsx';
+import { call, sleep } from '../shell/api.ts';
+import { cluster } from '../shell/live.ts';
+import { load } from '../shell/load.ts';
+import { count, figure, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 const READING_MS = 2000;
 /** The rates are averages over this many readings. */

@@ -2,17 +2,17 @@
 
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, For, Show, untrack } from 'solid-js';
-import type { ChildRow, UsageSoFar } from '../../../src/admin/console/protocol.js';
-import { createLimit, More } from '../parts/more.js';
-import { openSheet } from '../parts/sheet.js';
-import { Meter, Problem, Restricted, Table } from '../parts/small.js';
-import { call } from '../shell/api.js';
-import { cluster } from '../shell/live.js';
-import { load } from '../shell/load.js';
-import { href, parameter } from '../shell/route.js';
-import { bytes, count, percent, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { Compact, Defragment, Disarm } from './space-dialogs.js';
+import type { ChildRow, UsageSoFar } from '../../../src/admin/console/protocol.ts';
+import { createLimit, More } from '../parts/more.tsx';
+import { openSheet } from '../parts/sheet.tsx';
+import { Meter, Problem, Restricted, Table } from '../parts/small.tsx';
+import { call } from '../shell/api.ts';
+import { cluster } from '../shell/live.ts';
+import { load } from '../shell/load.ts';
+import { href, parameter } from '../shell/route.ts';
+import { bytes, count, percent, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { Compact, Defragment, Disarm } from './space-dialogs.tsx';
 
 /** Levels with one child say nothing, so the screen begins at the first level that branches. */
 async function firstBranching(signal: AbortSignal): Promise<string> {

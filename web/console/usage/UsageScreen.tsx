@@ -2,13 +2,13 @@
 
 import { dynamic, type JSX } from '@solidjs/web';
 import { createMemo } from 'solid-js';
-import { Locks } from '../leases/Locks.js';
-import { Choice } from '../parts/small.js';
-import { cluster } from '../shell/live.js';
-import { go, href, parameter } from '../shell/route.js';
-import { t } from '../texts/index.js';
-import { Leases, Watches, Writers } from './activity.js';
-import { Space } from './Space.js';
+import { Locks } from '../leases/Locks.tsx';
+import { Choice } from '../parts/small.tsx';
+import { cluster } from '../shell/live.ts';
+import { go, href, parameter } from '../shell/route.ts';
+import { t } from '../texts/index.ts';
+import { Leases, Watches, Writers } from './activity.tsx';
+import { Space } from './Space.tsx';
 
 const TABS = { space: Space, writers: Writers, watches: Watches, leases: Leases, locks: Locks };
 const NAMES = Object.keys(TABS) as (keyof typeof TABS)[];

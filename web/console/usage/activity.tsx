@@ -2,17 +2,17 @@
 
 import type { JSX } from '@solidjs/web';
 import { createSignal, For, Show, untrack } from 'solid-js';
-import type { WrittenPrefix } from '../../../src/admin/console/protocol.js';
-import { LeaseButton } from '../leases/LeaseDialog.js';
-import { createLimit, More } from '../parts/more.js';
-import { Choice, Meter, Problem, rangeText, Table } from '../parts/small.js';
-import { call, sleep } from '../shell/api.js';
-import { cluster } from '../shell/live.js';
-import { load, loadEvery } from '../shell/load.js';
-import { href } from '../shell/route.js';
-import { count, duration, figure, percent, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { Clients } from './Clients.js';
+import type { WrittenPrefix } from '../../../src/admin/console/protocol.ts';
+import { LeaseButton } from '../leases/LeaseDialog.tsx';
+import { createLimit, More } from '../parts/more.tsx';
+import { Choice, Meter, Problem, rangeText, Table } from '../parts/small.tsx';
+import { call, sleep } from '../shell/api.ts';
+import { cluster } from '../shell/live.ts';
+import { load, loadEvery } from '../shell/load.ts';
+import { href } from '../shell/route.ts';
+import { count, duration, figure, percent, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { Clients } from './Clients.tsx';
 
 const WRITERS_MS = 1000;
 /** The rates are averages over this many readings. */

@@ -1,13 +1,13 @@
 /** The three steps that free space: compact, defragment, and disarm the alarm. */
 import type { JSX } from '@solidjs/web';
 import { createSignal, For, untrack } from 'solid-js';
-import { NumberInput } from '../parts/NumberInput.js';
-import { Confirm } from '../parts/sheet.js';
-import { commandLine } from '../parts/small.js';
-import { call } from '../shell/api.js';
-import { cluster } from '../shell/live.js';
-import { bytes, count, safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
+import { NumberInput } from '../parts/NumberInput.tsx';
+import { Confirm } from '../parts/sheet.tsx';
+import { commandLine } from '../parts/small.tsx';
+import { call } from '../shell/api.ts';
+import { cluster } from '../shell/live.ts';
+import { bytes, count, safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
 
 export function Compact(): JSX.Element {
   const [revision, setRevision] = createSignal(untrack(() => cluster().revision));

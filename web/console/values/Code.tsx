@@ -1,9 +1,9 @@
 import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, createSignal, onSettled, Show, untrack } from 'solid-js';
-import { asciiLowerCase } from '../../../src/base/stdx/index.js';
-import { count } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import type { Editor, EditorOptions } from './editor.js';
+import { asciiLowerCase } from '../../../src/base/stdx/index.ts';
+import { count } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import type { Editor, EditorOptions } from './editor.ts';
 
 /** Shows or edits a text. Until the editor has loaded, or if it cannot, the text is shown plainly. */
 export function Code(
@@ -13,8 +13,8 @@ export function Code(
   },
 ): JSX.Element {
   let host!: HTMLDivElement;
-  const [module, setModule] = createSignal<typeof import('./editor.js')>();
-  import('./editor.js').then(setModule, () => {});
+  const [module, setModule] = createSignal<typeof import('./editor.ts')>();
+  import('./editor.ts').then(setModule, () => {});
   const [editor, setEditor] = createSignal<Editor>();
   const [edits, setEdits] = createSignal(0);
   // While the text is edited, the editor owns it.

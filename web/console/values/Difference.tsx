@@ -1,13 +1,13 @@
 /** The lines in which two values differ, with a little context. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, For, onSettled, Show } from 'solid-js';
-import type { Shown } from '../../../src/admin/console/protocol.js';
-import { Problem } from '../parts/small.js';
-import { call } from '../shell/api.js';
-import { load } from '../shell/load.js';
-import { bytes, count } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { compare, piecesOf, type Row } from './compare.js';
+import type { Shown } from '../../../src/admin/console/protocol.ts';
+import { Problem } from '../parts/small.tsx';
+import { call } from '../shell/api.ts';
+import { load } from '../shell/load.ts';
+import { bytes, count } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { compare, piecesOf, type Row } from './compare.ts';
 
 const LINES_PER_CLICK = 200;
 const SIGNS = { added: '+', removed: '−', same: '' };

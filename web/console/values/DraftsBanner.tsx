@@ -1,12 +1,12 @@
 /** Leads back to the edits that are not saved, from every screen. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import { NewKey } from '../keys/key-dialogs.js';
-import { openSheet } from '../parts/sheet.js';
-import { href, parameter, route } from '../shell/route.js';
-import { safe } from '../texts/format.js';
-import { t } from '../texts/index.js';
-import { draftOf, drafts, dropDraft } from './drafts.js';
+import { NewKey } from '../keys/key-dialogs.tsx';
+import { openSheet } from '../parts/sheet.tsx';
+import { href, parameter, route } from '../shell/route.ts';
+import { safe } from '../texts/format.ts';
+import { t } from '../texts/index.ts';
+import { draftOf, drafts, dropDraft } from './drafts.ts';
 
 export function DraftsBanner(): JSX.Element {
   const isOpen = (key: string): boolean => route().screen === 'keys' && parameter('key') === key;

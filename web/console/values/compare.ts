@@ -1,8 +1,8 @@
 /** The rows of a difference. Whole values are compared first, and only then cut around what differs. */
-import { hexEscapes, printable } from '../../../src/base/stdx/index.js';
-import { foldManagedFields, indentedJson, kindOf, yamlText } from './formats.js';
-import { equalEnds, hunksOf } from './hunks.js';
-import { JSON_STRING } from './json-string.js';
+import { hexEscapes, printable } from '../../../src/base/stdx/index.ts';
+import { foldManagedFields, indentedJson, kindOf, yamlText } from './formats.ts';
+import { equalEnds, hunksOf } from './hunks.ts';
+import { JSON_STRING } from './json-string.ts';
 
 const CONTEXT_LINES = 2;
 const CONTEXT_CHARACTERS = 60;

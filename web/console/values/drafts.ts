@@ -3,8 +3,8 @@
  * tab's storage and so outlive a reload, because a browser may write that storage to disk.
  */
 import { createEffect, createSignal, untrack } from 'solid-js';
-import type { Entry } from '../../../src/admin/console/protocol.js';
-import { cluster } from '../shell/live.js';
+import type { Entry } from '../../../src/admin/console/protocol.ts';
+import { cluster } from '../shell/live.ts';
 
 const NAME = `quoin-drafts ${location.pathname}`;
 

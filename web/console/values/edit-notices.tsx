@@ -1,9 +1,9 @@
 /** What the editor and its review say about an edit. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, Show } from 'solid-js';
-import { t } from '../texts/index.js';
-import { kindOf } from './formats.js';
-import { merge } from './layout.js';
+import { t } from '../texts/index.ts';
+import { kindOf } from './formats.ts';
+import { merge } from './layout.ts';
 
 const isJson = (text: string): boolean => kindOf('', text.replace(/^\ufeff/, '')) === 'json';
 

@@ -1,5 +1,5 @@
 /** Reads JSON without rounding its numbers or dropping repeated names. */
-import { JSON_STRING } from './json-string.js';
+import { JSON_STRING } from './json-string.ts';
 
 /** A number as it was written. */
 export class ExactNumber {

@@ -1,6 +1,6 @@
 /** The ways in which a value can be shown. None of them changes a number or drops a byte silently. */
-import { encodeLossless, printable } from '../../../src/base/stdx/index.js';
-import { JSON_STRING } from './json-string.js';
+import { encodeLossless, printable } from '../../../src/base/stdx/index.ts';
+import { JSON_STRING } from './json-string.ts';
 
 export type View = 'text' | 'json' | 'yaml' | 'hex';
 export type Kind = 'text' | 'json' | 'binary' | 'kubernetes' | 'kubernetes-json' | 'encrypted';
@@ -75,7 +75,7 @@ export async function render(value: string, view: View): Promise<string> {
 }
 
 export async function yamlText(value: string): Promise<string> {
-  return (await import('./yaml.js')).yamlOf(value);
+  return (await import('./yaml.ts')).yamlOf(value);
 }
 
 /** Folds the `managedFields` of a Kubernetes object, which kubectl hides too. `fields` is what was taken out. */

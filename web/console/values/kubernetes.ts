@@ -1,6 +1,6 @@
 /**
  * Decodes the protobuf in which Kubernetes stores its built-in objects. `kubernetes-fields.txt` names the fields, and
- * scripts/kubernetes-fields.mjs writes it. A field or a kind that it lacks is shown by its number.
+ * scripts/kubernetes-fields.ts writes it. A field or a kind that it lacks is shown by its number.
  */
 import {
   ByteReader,
@@ -8,8 +8,8 @@ import {
   decodeUtf8,
   isUtf8,
   MalformedError,
-} from '../../../src/base/stdx/index.js';
-import { parseExactly } from './exact-json.js';
+} from '../../../src/base/stdx/index.ts';
+import { parseExactly } from './exact-json.ts';
 
 const MAGIC_BYTES = 4;
 const DEPTH_MAX = 40;

@@ -2,9 +2,9 @@
  * The lines that an editor shows for a value, and their conversion back to bytes. A line that is not edited keeps its
  * exact bytes.
  */
-import { indentedJson, kindOf } from './formats.js';
-import { type Hunk, hunksOf, withHunks } from './hunks.js';
-import { JSON_STRING } from './json-string.js';
+import { indentedJson, kindOf } from './formats.ts';
+import { type Hunk, hunksOf, withHunks } from './hunks.ts';
+import { JSON_STRING } from './json-string.ts';
 
 export interface Layout {
   readonly lines: readonly string[];

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mock, test } from 'node:test';
-import { kubernetesObject } from '../../../tests/features/console/sample-data.js';
-import { REPOSITORY_ROOT } from '../../../tests/support/harness/repository.js';
-import { compare, piecesOf } from './compare.js';
-import { parseExactly } from './exact-json.js';
-import { foldManagedFields, indentedJson, kindOf } from './formats.js';
-import { decodeKubernetes } from './kubernetes.js';
-import { layoutOf, merge } from './layout.js';
-import { toYaml } from './yaml-text.js';
+import { kubernetesObject } from '../../../tests/features/console/sample-data.ts';
+import { REPOSITORY_ROOT } from '../../../tests/support/harness/repository.ts';
+import { compare, piecesOf } from './compare.ts';
+import { parseExactly } from './exact-json.ts';
+import { foldManagedFields, indentedJson, kindOf } from './formats.ts';
+import { decodeKubernetes } from './kubernetes.ts';
+import { layoutOf, merge } from './layout.ts';
+import { toYaml } from './yaml-text.ts';
 
 const FIELDS = readFileSync(join(REPOSITORY_ROOT, 'web/console/values/kubernetes-fields.txt'), 'utf8');
 

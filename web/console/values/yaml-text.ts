@@ -1,6 +1,6 @@
 /** Writes YAML that has the same numbers and strings for a reader of YAML 1.1, such as kubectl, and of 1.2. */
 import { type ScalarTag, stringify } from 'yaml';
-import { ExactNumber } from './exact-json.js';
+import { ExactNumber } from './exact-json.ts';
 
 const EXACT_NUMBER: ScalarTag = {
   tag: 'tag:yaml.org,2002:float',

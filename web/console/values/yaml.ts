@@ -1,9 +1,9 @@
 /** Shows JSON and Kubernetes objects as YAML. This file is loaded on demand. */
-import { encodeLossless } from '../../../src/base/stdx/index.js';
-import { parseExactly } from './exact-json.js';
-import { decodeKubernetes } from './kubernetes.js';
+import { encodeLossless } from '../../../src/base/stdx/index.ts';
+import { parseExactly } from './exact-json.ts';
+import { decodeKubernetes } from './kubernetes.ts';
 import fieldTable from './kubernetes-fields.txt?raw';
-import { toYaml } from './yaml-text.js';
+import { toYaml } from './yaml-text.ts';
 
 export function yamlOf(value: string): string {
   return toYaml(

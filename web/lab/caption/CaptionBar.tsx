@@ -4,13 +4,13 @@
  */
 import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, For, Show } from 'solid-js';
-import { Icon } from '../controls/ActionButton.js';
-import { HealButton } from '../controls/HealButton.js';
-import { t } from '../i18n/index.js';
-import { storyOf } from '../lessons/story.js';
-import type { Session } from '../session/session.js';
-import { type AutoPlay, createAutoPlay, PACES } from './auto-play.js';
-import { type Telling, tellingOf } from './telling.js';
+import { Icon } from '../controls/ActionButton.tsx';
+import { HealButton } from '../controls/HealButton.tsx';
+import { t } from '../i18n/index.ts';
+import { storyOf } from '../lessons/story.ts';
+import type { Session } from '../session/session.ts';
+import { type AutoPlay, createAutoPlay, PACES } from './auto-play.ts';
+import { type Telling, tellingOf } from './telling.ts';
 
 export function CaptionBar(props: {
   readonly session: Session;

@@ -4,12 +4,12 @@
  */
 import type { JSX } from '@solidjs/web';
 import { Match, Show, Switch } from 'solid-js';
-import { ScenarioCard } from '../gallery/ScenarioCard.js';
-import { t } from '../i18n/index.js';
-import { Inspector } from '../inspector/Inspector.js';
-import { type Story, storyOf } from '../lessons/story.js';
-import { cardText, lessonPanel, lessonTitle } from '../lessons/text-of.js';
-import type { Session } from '../session/session.js';
+import { ScenarioCard } from '../gallery/ScenarioCard.tsx';
+import { t } from '../i18n/index.ts';
+import { Inspector } from '../inspector/Inspector.tsx';
+import { type Story, storyOf } from '../lessons/story.ts';
+import { cardText, lessonPanel, lessonTitle } from '../lessons/text-of.ts';
+import type { Session } from '../session/session.ts';
 
 /** A click on the stage opens only the inspector. On a phone, the explanation would push it off the screen. */
 export type More = 'all' | 'inspector';

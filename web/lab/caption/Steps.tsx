@@ -1,11 +1,11 @@
 /** The guided steps by number; the present one has its name. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import { t } from '../i18n/index.js';
-import { LESSON_IDS } from '../lessons/courses.js';
-import { storyOf } from '../lessons/story.js';
-import { lessonTitle } from '../lessons/text-of.js';
-import type { Session } from '../session/session.js';
+import { t } from '../i18n/index.ts';
+import { LESSON_IDS } from '../lessons/courses.ts';
+import { storyOf } from '../lessons/story.ts';
+import { lessonTitle } from '../lessons/text-of.ts';
+import type { Session } from '../session/session.ts';
 
 export function Steps(props: { readonly session: Session }): JSX.Element {
   const story = () => storyOf(props.session);

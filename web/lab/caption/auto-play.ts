@@ -1,7 +1,7 @@
 /** Presses the key by itself, when a caption has been up for as long as it takes to read. */
 import { type Accessor, createEffect, createSignal, type Setter } from 'solid-js';
-import type { Story } from '../lessons/story.js';
-import type { Telling } from './telling.js';
+import type { Story } from '../lessons/story.ts';
+import type { Telling } from './telling.ts';
 
 /** Of a lesson: slow, usual, quick. */
 export const PACES: readonly number[] = [0.5, 0.75, 1, 1.5, 2];

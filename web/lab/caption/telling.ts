@@ -3,12 +3,12 @@
  * press of a key does. It is derived from the story.
  */
 
-import { scenarioText } from '../gallery/text-of.js';
-import { t } from '../i18n/index.js';
-import { lessonAfter, placeOf } from '../lessons/courses.js';
-import type { Story } from '../lessons/story.js';
-import { cardText, lessonTitle } from '../lessons/text-of.js';
-import type { Session } from '../session/session.js';
+import { scenarioText } from '../gallery/text-of.ts';
+import { t } from '../i18n/index.ts';
+import { lessonAfter, placeOf } from '../lessons/courses.ts';
+import type { Story } from '../lessons/story.ts';
+import { cardText, lessonTitle } from '../lessons/text-of.ts';
+import type { Session } from '../session/session.ts';
 
 export interface Telling {
   readonly kind: 'first-minute' | 'lesson' | 'free' | 'scenario' | 'shared';

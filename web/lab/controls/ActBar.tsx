@@ -1,12 +1,12 @@
 /** A client at hand: what to put, delete or read, and through which member; and what concerns the whole cluster. */
 import type { JSX } from '@solidjs/web';
 import { createEffect, createSignal, For } from 'solid-js';
-import type { LabAction } from '../../../src/simulation/lab/index.js';
-import { type TextKey, t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { ActionButton } from './ActionButton.js';
-import { serving } from './compose.js';
-import { HealButton } from './HealButton.js';
+import type { LabAction } from '../../../src/simulation/lab/index.ts';
+import { type TextKey, t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { ActionButton } from './ActionButton.tsx';
+import { serving } from './compose.ts';
+import { HealButton } from './HealButton.tsx';
 
 export function ActBar(props: { readonly session: Session }): JSX.Element {
   const [key, setKey] = createSignal('x');

@@ -1,7 +1,7 @@
 /** A button that does something to the run; `data-action` is its name for tests. It keeps the focus while it is disabled. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import { type TextKey, type TextValues, t } from '../i18n/index.js';
+import { type TextKey, type TextValues, t } from '../i18n/index.ts';
 
 export function ActionButton(props: {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** Heals all links. It stands outside the drawing, where it covers nothing. */
 import type { JSX } from '@solidjs/web';
-import type { Session } from '../session/session.js';
-import { ActionButton } from './ActionButton.js';
+import type { Session } from '../session/session.ts';
+import { ActionButton } from './ActionButton.tsx';
 
 export function HealButton(props: { readonly session: Session }): JSX.Element {
   return (

@@ -1,12 +1,12 @@
 /** Actions on a member. Each keeps its place while the member's state does not allow it, so that none moves under the pointer. */
 import type { JSX } from '@solidjs/web';
 import { For } from 'solid-js';
-import type { LabAction, MemberView } from '../../../src/simulation/lab/index.js';
-import { type TextKey, t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { stateOf } from '../stage/member-look.js';
-import { ActionButton } from './ActionButton.js';
-import { isolate, serving } from './compose.js';
+import type { LabAction, MemberView } from '../../../src/simulation/lab/index.ts';
+import { type TextKey, t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { stateOf } from '../stage/member-look.ts';
+import { ActionButton } from './ActionButton.tsx';
+import { isolate, serving } from './compose.ts';
 
 /** A slow disk is slower than the election timeout allows. */
 const SLOW_DISK_MS = 400;

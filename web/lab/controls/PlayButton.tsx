@@ -1,8 +1,8 @@
 /** Lets time go on, or stop. */
 import type { JSX } from '@solidjs/web';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { Icon } from './ActionButton.js';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { Icon } from './ActionButton.tsx';
 
 export function PlayButton(props: { readonly session: Session; readonly testId: string }): JSX.Element {
   const playing = () => props.session.playing();

@@ -1,9 +1,9 @@
 /** Where the run is shown, over the marks of what happened. */
 import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, For } from 'solid-js';
-import type { LabMark } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
+import type { LabMark } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
 
 /** So many marks are drawn at most; of several at one place the gravest is. */
 const MARK_PLACES = 240;

@@ -1,11 +1,11 @@
 /** Play, pause, step, speed, the scrubber with its marks, and the branches. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import { t } from '../i18n/index.js';
-import { type Session, SPEEDS } from '../session/session.js';
-import { ActionButton } from './ActionButton.js';
-import { PlayButton } from './PlayButton.js';
-import { Scrubber } from './Scrubber.js';
+import { t } from '../i18n/index.ts';
+import { type Session, SPEEDS } from '../session/session.ts';
+import { ActionButton } from './ActionButton.tsx';
+import { PlayButton } from './PlayButton.tsx';
+import { Scrubber } from './Scrubber.tsx';
 
 export function Transport(props: { readonly session: Session }): JSX.Element {
   const { session } = props;

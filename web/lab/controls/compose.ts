@@ -1,6 +1,6 @@
 /** Actions that need a look at the whole cluster. */
-import type { LabAction, MemberView } from '../../../src/simulation/lab/index.js';
-import { presentLeader } from '../log/box.js';
+import type { LabAction, MemberView } from '../../../src/simulation/lab/index.ts';
+import { presentLeader } from '../log/box.ts';
 
 /**
  * The member that should be asked: the leader, or another one that serves clients; not `except` if it can be helped; 0:

@@ -1,5 +1,5 @@
 /** Time stands still during a press, so that what was pressed is still in its place when it is released. */
-import type { Session } from '../session/session.js';
+import type { Session } from '../session/session.ts';
 
 /** A press can end unseen, for example outside a frame or in a context menu. */
 const ENDS = ['pointerup', 'pointercancel', 'contextmenu', 'blur', 'keydown'];

@@ -1,9 +1,9 @@
 /** Keys that work wherever the focus is, except where letters are typed. */
 
-import { tellingOf } from '../caption/telling.js';
-import { storyOf } from '../lessons/story.js';
-import type { Session } from '../session/session.js';
-import { isolate } from './compose.js';
+import { tellingOf } from '../caption/telling.ts';
+import { storyOf } from '../lessons/story.ts';
+import type { Session } from '../session/session.ts';
+import { isolate } from './compose.ts';
 
 /** Elements that a key may press by themselves. */
 const CONTROLS = 'button, a, summary, select';

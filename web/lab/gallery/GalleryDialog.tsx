@@ -1,15 +1,15 @@
 /** All scenarios, each with what happens in it and a link of its own. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import { Dialog } from '../../kit/Dialog.js';
-import { t } from '../i18n/index.js';
-import { storyOf } from '../lessons/story.js';
-import type { Session } from '../session/session.js';
-import { Picture } from './Picture.js';
-import type { Scenario } from './scenario.js';
-import { SCENARIOS } from './scenarios.js';
-import { SKETCHES } from './sketches.js';
-import { scenarioText } from './text-of.js';
+import { Dialog } from '../../kit/Dialog.tsx';
+import { t } from '../i18n/index.ts';
+import { storyOf } from '../lessons/story.ts';
+import type { Session } from '../session/session.ts';
+import { Picture } from './Picture.tsx';
+import type { Scenario } from './scenario.ts';
+import { SCENARIOS } from './scenarios.ts';
+import { SKETCHES } from './sketches.ts';
+import { scenarioText } from './text-of.ts';
 
 export function GalleryDialog(props: {
   readonly session: Session;

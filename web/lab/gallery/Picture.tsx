@@ -1,11 +1,11 @@
 /** A scenario at its decisive moment, drawn with the signs of the stage: members and links on the left, logs on the right. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import { MemberBody } from '../../kit/MemberBody.js';
-import { CROWN, MEMBER_RADIUS } from '../../kit/member-shape.js';
-import { between, type Point } from '../stage/geometry.js';
-import { termClass } from '../theme/term-style.js';
-import type { Sketch } from './sketch.js';
+import { MemberBody } from '../../kit/MemberBody.tsx';
+import { CROWN, MEMBER_RADIUS } from '../../kit/member-shape.ts';
+import { between, type Point } from '../stage/geometry.ts';
+import { termClass } from '../theme/term-style.ts';
+import type { Sketch } from './sketch.ts';
 
 const WIDTH = 720;
 const HEIGHT = 360;

@@ -1,10 +1,10 @@
 /** The scenario on the stage: what happens, and the switch that breaks its rule. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import { t } from '../i18n/index.js';
-import type { OpenScenario, Story } from '../lessons/story.js';
-import type { Session } from '../session/session.js';
-import { scenarioText } from './text-of.js';
+import { t } from '../i18n/index.ts';
+import type { OpenScenario, Story } from '../lessons/story.ts';
+import type { Session } from '../session/session.ts';
+import { scenarioText } from './text-of.ts';
 
 export function ScenarioCard(props: {
   readonly story: Story;

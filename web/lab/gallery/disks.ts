@@ -1,7 +1,7 @@
 /** Scenarios about what a disk holds (thesis 3.8). */
-import { valueIn } from '../lessons/observe.js';
-import type { Scenario } from './scenario.js';
-import { type Cue, FIRST_CAMPAIGN, leads, missing, operation, script, withMutants } from './staging.js';
+import { valueIn } from '../lessons/observe.ts';
+import type { Scenario } from './scenario.ts';
+import { type Cue, FIRST_CAMPAIGN, leads, missing, operation, script, withMutants } from './staging.ts';
 
 const each = (atMs: number, cue: (member: number) => Cue[1]): Cue[] =>
   [1, 2, 3].map((member) => [atMs, cue(member)]);

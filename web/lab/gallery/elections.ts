@@ -1,6 +1,6 @@
 /** Scenarios about elections (thesis 3.4, 3.6, 6.2, 9.6). */
-import { valueIn } from '../lessons/observe.js';
-import type { Scenario } from './scenario.js';
+import { valueIn } from '../lessons/observe.ts';
+import type { Scenario } from './scenario.ts';
 import {
   DIRECTED,
   DIRECTED_MS,
@@ -15,7 +15,7 @@ import {
   termOf,
   wasIn,
   withMutants,
-} from './staging.js';
+} from './staging.ts';
 
 export const SPLIT_VOTE: Scenario = {
   id: 'splitVote',

@@ -1,8 +1,8 @@
 /** The scenarios about failover and priorities, which are Quoin's own additions to Raft. */
-import { labScript } from '../../../src/simulation/lab/index.js';
-import { valueIn } from '../lessons/observe.js';
-import type { Scenario } from './scenario.js';
-import { leads, missing, operation, wasIn } from './staging.js';
+import { labScript } from '../../../src/simulation/lab/index.ts';
+import { valueIn } from '../lessons/observe.ts';
+import type { Scenario } from './scenario.ts';
+import { leads, missing, operation, wasIn } from './staging.ts';
 
 const CRASH_MS = 2010;
 

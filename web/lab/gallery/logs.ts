@@ -1,6 +1,6 @@
 /** Scenarios about what becomes of entries (thesis 3.5, 3.6; figures 7 and 8 of the paper). */
-import { agree, entryOf, valueIn } from '../lessons/observe.js';
-import type { Scenario } from './scenario.js';
+import { agree, entryOf, valueIn } from '../lessons/observe.ts';
+import type { Scenario } from './scenario.ts';
 import {
   type Cue,
   DIRECTED_MS,
@@ -11,7 +11,7 @@ import {
   operation,
   script,
   withMutants,
-} from './staging.js';
+} from './staging.ts';
 
 const put = (atMs: number, via: number, key: string, value: string): Cue => [
   atMs,

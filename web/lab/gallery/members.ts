@@ -1,7 +1,7 @@
 /** Scenarios about the cluster's members, and the number of them that it needs (thesis 4). */
-import { agree, running, valueIn } from '../lessons/observe.js';
-import type { Scenario } from './scenario.js';
-import { FIRST_CAMPAIGN, leads, missing, operation, PLAIN, script } from './staging.js';
+import { agree, running, valueIn } from '../lessons/observe.ts';
+import type { Scenario } from './scenario.ts';
+import { FIRST_CAMPAIGN, leads, missing, operation, PLAIN, script } from './staging.ts';
 
 export const LEARNER: Scenario = {
   id: 'learner',

@@ -1,5 +1,5 @@
 /** Scenarios about networks that are neither whole nor cut in two. */
-import type { Scenario } from './scenario.js';
+import type { Scenario } from './scenario.ts';
 import {
   type Cue,
   FIRST_CAMPAIGN,
@@ -10,7 +10,7 @@ import {
   STARTED_MS,
   script,
   wasIn,
-} from './staging.js';
+} from './staging.ts';
 
 const CUT_MS = 1500;
 

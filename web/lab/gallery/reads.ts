@@ -1,6 +1,6 @@
 /** Scenarios about reads (thesis 6.4). */
-import type { Scenario } from './scenario.js';
-import { FIRST_CAMPAIGN, leads, missing, operation, PLAIN, script, withMutants } from './staging.js';
+import type { Scenario } from './scenario.ts';
+import { FIRST_CAMPAIGN, leads, missing, operation, PLAIN, script, withMutants } from './staging.ts';
 
 const DEPOSED = script(12, 5, PLAIN, [
   FIRST_CAMPAIGN,

@@ -1,5 +1,5 @@
 /** An entry of the gallery: a script that gives the same run to every reader, and what is seen in it. */
-import type { InvariantName, LabScript, LabView, RunHistory } from '../../../src/simulation/lab/index.js';
+import type { InvariantName, LabScript, LabView, RunHistory } from '../../../src/simulation/lab/index.ts';
 
 /** A run at its end. */
 export interface Outcome {

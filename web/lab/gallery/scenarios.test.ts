@@ -6,14 +6,14 @@ import {
   LabRun,
   type LabScript,
   type LabView,
-} from '../../../src/simulation/lab/index.js';
-import { test } from '../../../tests/support/fixtures/unhooked-test.js';
-import { galleryTexts } from '../i18n/en/gallery.js';
-import { setLanguageOnce } from '../i18n/index.js';
-import { actionText, traceText } from '../timeline/event-text.js';
-import { SCENARIOS } from './scenarios.js';
-import { sketchOf } from './sketch.js';
-import { SKETCHES } from './sketches.js';
+} from '../../../src/simulation/lab/index.ts';
+import { test } from '../../../tests/support/fixtures/unhooked-test.ts';
+import { galleryTexts } from '../i18n/en/gallery.ts';
+import { setLanguageOnce } from '../i18n/index.ts';
+import { actionText, traceText } from '../timeline/event-text.ts';
+import { SCENARIOS } from './scenarios.ts';
+import { sketchOf } from './sketch.ts';
+import { SKETCHES } from './sketches.ts';
 
 /** So long before its end a scenario has not shown everything. */
 const BEFORE_MS = 700;

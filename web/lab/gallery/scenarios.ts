@@ -1,5 +1,5 @@
 /** The gallery, in the order in which it is shown. */
-import { UNSYNCED } from './disks.js';
+import { UNSYNCED } from './disks.ts';
 import {
   CHECK_QUORUM,
   DISRUPTIVE,
@@ -8,13 +8,13 @@ import {
   SHORTER_LOG,
   SPLIT_VOTE,
   TRANSFER,
-} from './elections.js';
-import { ARBITER, FAILOVER } from './failover.js';
-import { FIGURE_7, FIGURE_8, HASTY, SNAPSHOT } from './logs.js';
-import { EVEN_SIZE, JOINT_CONSENSUS, LEARNER, NO_PROGRESS } from './members.js';
-import { BRIDGE, ONE_WAY } from './network.js';
-import { LEASE_CLOCK, READ_INDEX, STALE_LEADER_READ } from './reads.js';
-import type { Scenario } from './scenario.js';
+} from './elections.ts';
+import { ARBITER, FAILOVER } from './failover.ts';
+import { FIGURE_7, FIGURE_8, HASTY, SNAPSHOT } from './logs.ts';
+import { EVEN_SIZE, JOINT_CONSENSUS, LEARNER, NO_PROGRESS } from './members.ts';
+import { BRIDGE, ONE_WAY } from './network.ts';
+import { LEASE_CLOCK, READ_INDEX, STALE_LEADER_READ } from './reads.ts';
+import type { Scenario } from './scenario.ts';
 
 export const SCENARIOS: readonly Scenario[] = [
   SPLIT_VOTE,

@@ -2,10 +2,10 @@
  * One moment of a run, reduced to what a small picture shows. Sketches are stored, because playing every scenario would
  * delay the gallery by seconds.
  */
-import type { LabView, MemberView } from '../../../src/simulation/lab/index.js';
-import { entryAt } from '../log/box.js';
-import { columnsOf } from '../log/columns.js';
-import { roleOf, stateOf } from '../stage/member-look.js';
+import type { LabView, MemberView } from '../../../src/simulation/lab/index.ts';
+import { entryAt } from '../log/box.ts';
+import { columnsOf } from '../log/columns.ts';
+import { roleOf, stateOf } from '../stage/member-look.ts';
 
 const ENTRIES_MAX = 10;
 /** Heartbeats and appends are in every run. */

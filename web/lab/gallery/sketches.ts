@@ -1,5 +1,5 @@
 /** The picture of each scenario. A test compares it with the real run at `atMs`, and prints the difference. */
-import type { Sketch } from './sketch.js';
+import type { Sketch } from './sketch.ts';
 
 export const SKETCHES: Readonly<Record<string, Sketch & { readonly atMs: number }>> = {
   splitVote: {

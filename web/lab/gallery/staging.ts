@@ -5,9 +5,9 @@ import {
   type LabScript,
   labScript,
   type MutantName,
-} from '../../../src/simulation/lab/index.js';
-import { leaderOf } from '../lessons/observe.js';
-import type { Outcome } from './scenario.js';
+} from '../../../src/simulation/lab/index.ts';
+import { leaderOf } from '../lessons/observe.ts';
+import type { Outcome } from './scenario.ts';
 
 export type Cue = readonly [atMs: number, action: LabAction];
 

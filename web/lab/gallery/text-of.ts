@@ -1,5 +1,5 @@
 /** The texts of scenarios, by the names of scenario and part. */
-import { type TextKey, t } from '../i18n/index.js';
+import { type TextKey, t } from '../i18n/index.ts';
 
 export type ScenarioPart = 'title' | 'text' | 'watch' | 'end' | 'rule';
 

@@ -1,15 +1,15 @@
 /** The Lab's texts in the language the reader chose. Keys are `topic.name`, placeholders `{name}`. */
-import { filled, type Language, language, type TextValues } from '../../kit/language.js';
-import { eventTexts as eventsEnglish } from './en/events.js';
-import { galleryTexts as galleryEnglish } from './en/gallery.js';
-import { interfaceTexts as interfaceEnglish } from './en/interface.js';
-import { lessonTexts as lessonsEnglish } from './en/lessons.js';
-import { eventTexts as eventsChinese } from './zh-cn/events.js';
-import { galleryTexts as galleryChinese } from './zh-cn/gallery.js';
-import { interfaceTexts as interfaceChinese } from './zh-cn/interface.js';
-import { lessonTexts as lessonsChinese } from './zh-cn/lessons.js';
+import { filled, type Language, language, type TextValues } from '../../kit/language.ts';
+import { eventTexts as eventsEnglish } from './en/events.ts';
+import { galleryTexts as galleryEnglish } from './en/gallery.ts';
+import { interfaceTexts as interfaceEnglish } from './en/interface.ts';
+import { lessonTexts as lessonsEnglish } from './en/lessons.ts';
+import { eventTexts as eventsChinese } from './zh-cn/events.ts';
+import { galleryTexts as galleryChinese } from './zh-cn/gallery.ts';
+import { interfaceTexts as interfaceChinese } from './zh-cn/interface.ts';
+import { lessonTexts as lessonsChinese } from './zh-cn/lessons.ts';
 
-export { type Language, language, setLanguageOnce, type TextValues } from '../../kit/language.js';
+export { type Language, language, setLanguageOnce, type TextValues } from '../../kit/language.ts';
 
 const ENGLISH = { ...interfaceEnglish, ...lessonsEnglish, ...galleryEnglish, ...eventsEnglish };
 const CHINESE: Record<TextKey, string> = {

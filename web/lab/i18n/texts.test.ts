@@ -1,14 +1,14 @@
 /** Both languages say everything, with the same placeholders, and no card says too much at a time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventTexts as eventsEnglish } from './en/events.js';
-import { galleryTexts as galleryEnglish } from './en/gallery.js';
-import { interfaceTexts as interfaceEnglish } from './en/interface.js';
-import { lessonTexts as lessonsEnglish } from './en/lessons.js';
-import { eventTexts as eventsChinese } from './zh-cn/events.js';
-import { galleryTexts as galleryChinese } from './zh-cn/gallery.js';
-import { interfaceTexts as interfaceChinese } from './zh-cn/interface.js';
-import { lessonTexts as lessonsChinese } from './zh-cn/lessons.js';
+import { eventTexts as eventsEnglish } from './en/events.ts';
+import { galleryTexts as galleryEnglish } from './en/gallery.ts';
+import { interfaceTexts as interfaceEnglish } from './en/interface.ts';
+import { lessonTexts as lessonsEnglish } from './en/lessons.ts';
+import { eventTexts as eventsChinese } from './zh-cn/events.ts';
+import { galleryTexts as galleryChinese } from './zh-cn/gallery.ts';
+import { interfaceTexts as interfaceChinese } from './zh-cn/interface.ts';
+import { lessonTexts as lessonsChinese } from './zh-cn/lessons.ts';
 
 const DICTIONARIES: readonly [string, Record<string, string>, Record<string, string>][] = [
   ['interface', interfaceEnglish, interfaceChinese],

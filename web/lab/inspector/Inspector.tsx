@@ -1,15 +1,15 @@
 /** The selection in words and numbers; without one, the requests of clients so far. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, Match, Show, Switch } from 'solid-js';
-import type { MessageView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import type { Selection } from '../session/selection.js';
-import type { Session } from '../session/session.js';
-import { LinkPanel } from './LinkPanel.js';
-import { MemberPanel } from './MemberPanel.js';
-import { MessagePanel } from './MessagePanel.js';
-import { OperationList } from './OperationList.js';
-import { OperationPanel } from './OperationPanel.js';
+import type { MessageView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import type { Selection } from '../session/selection.ts';
+import type { Session } from '../session/session.ts';
+import { LinkPanel } from './LinkPanel.tsx';
+import { MemberPanel } from './MemberPanel.tsx';
+import { MessagePanel } from './MessagePanel.tsx';
+import { OperationList } from './OperationList.tsx';
+import { OperationPanel } from './OperationPanel.tsx';
 
 export function Inspector(props: { readonly session: Session }): JSX.Element {
   const selection = () => props.session.selection();

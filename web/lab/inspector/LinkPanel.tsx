@@ -1,10 +1,10 @@
 /** A link: what passes through it, and how to cut it, one way or both. */
 import type { JSX } from '@solidjs/web';
-import { ActionButton } from '../controls/ActionButton.js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { linkCut, linkText } from '../stage/link-look.js';
-import { Fields } from './Fields.js';
+import { ActionButton } from '../controls/ActionButton.tsx';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { linkCut, linkText } from '../stage/link-look.ts';
+import { Fields } from './Fields.tsx';
 
 export function LinkPanel(props: {
   readonly session: Session;

@@ -1,10 +1,10 @@
 /** The links of a member as buttons: lines are hard to click, and out of reach for the keyboard. */
 import type { JSX } from '@solidjs/web';
 import { For } from 'solid-js';
-import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { linkCut } from '../stage/link-look.js';
+import type { MemberView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { linkCut } from '../stage/link-look.ts';
 
 export function LinksOf(props: { readonly session: Session; readonly member: MemberView }): JSX.Element {
   const others = () =>

@@ -1,13 +1,13 @@
 /** All that a member knows, and what can be done to it. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { MemberActions } from '../controls/MemberActions.js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { roleOf } from '../stage/member-look.js';
-import { type Field, Fields } from './Fields.js';
-import { LinksOf } from './LinksOf.js';
+import type { MemberView } from '../../../src/simulation/lab/index.ts';
+import { MemberActions } from '../controls/MemberActions.tsx';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { roleOf } from '../stage/member-look.ts';
+import { type Field, Fields } from './Fields.tsx';
+import { LinksOf } from './LinksOf.tsx';
 
 export function MemberPanel(props: { readonly session: Session; readonly member: MemberView }): JSX.Element {
   return (

@@ -1,12 +1,12 @@
 /** A message: every field, why it was sent, and where that is written. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import type { MessageView } from '../../../src/simulation/lab/index.js';
-import { ActionButton } from '../controls/ActionButton.js';
-import { known, t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { explanationKeyOf, nameKeyOf, sectionOf } from '../stage/message-look.js';
-import { type Field, Fields } from './Fields.js';
+import type { MessageView } from '../../../src/simulation/lab/index.ts';
+import { ActionButton } from '../controls/ActionButton.tsx';
+import { known, t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { explanationKeyOf, nameKeyOf, sectionOf } from '../stage/message-look.ts';
+import { type Field, Fields } from './Fields.tsx';
 
 /** Long enough for a time-out of another member to come first. */
 const DELAY_MS = 300;

@@ -1,10 +1,10 @@
 /** The newest requests of clients, each a button to its path. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import type { OperationView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { operationText, resultText } from './operation-text.js';
+import type { OperationView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { operationText, resultText } from './operation-text.ts';
 
 const LISTED = 12;
 

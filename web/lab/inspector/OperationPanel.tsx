@@ -1,10 +1,10 @@
 /** A client's request: the way it goes, ticked off step by step. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import type { OperationView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { operationText, refusalText, resultText, stepText } from './operation-text.js';
+import type { OperationView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { operationText, refusalText, resultText, stepText } from './operation-text.ts';
 
 export function OperationPanel(props: {
   readonly session: Session;

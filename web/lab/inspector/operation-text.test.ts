@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { LabRun, RANDOM_SCRIPT_MS, randomScript } from '../../../src/simulation/lab/index.js';
-import { test } from '../../../tests/support/fixtures/unhooked-test.js';
-import { t } from '../i18n/index.js';
-import { resultText } from './operation-text.js';
+import { LabRun, RANDOM_SCRIPT_MS, randomScript } from '../../../src/simulation/lab/index.ts';
+import { test } from '../../../tests/support/fixtures/unhooked-test.ts';
+import { t } from '../i18n/index.ts';
+import { resultText } from './operation-text.ts';
 
 test('every error that the clients of random runs get has an explanation', async () => {
   const errors = new Set<string>();

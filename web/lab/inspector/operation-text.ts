@@ -1,6 +1,6 @@
 /** A client's request in words. */
-import type { OperationKind, OperationStepName, OperationView } from '../../../src/simulation/lab/index.js';
-import { type TextKey, t } from '../i18n/index.js';
+import type { OperationKind, OperationStepName, OperationView } from '../../../src/simulation/lab/index.ts';
+import { type TextKey, t } from '../i18n/index.ts';
 
 const NAMES: Readonly<Record<OperationKind, TextKey>> = {
   put: 'operation.put',

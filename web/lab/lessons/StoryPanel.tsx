@@ -1,12 +1,12 @@
 /** The panel next to the open laboratory. It shows the pending lesson or the scenario, and the list of steps. */
 import type { JSX } from '@solidjs/web';
 import { For, Match, Switch } from 'solid-js';
-import { ScenarioCard } from '../gallery/ScenarioCard.js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { LESSON_IDS } from './courses.js';
-import { storyOf } from './story.js';
-import { lessonTitle } from './text-of.js';
+import { ScenarioCard } from '../gallery/ScenarioCard.tsx';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { LESSON_IDS } from './courses.ts';
+import { storyOf } from './story.ts';
+import { lessonTitle } from './text-of.ts';
 
 export function StoryPanel(props: { readonly session: Session }): JSX.Element {
   const story = () => storyOf(props.session);

@@ -3,8 +3,8 @@
  * view behind each event and never says what comes out. So a lesson is played by the server's own code, and goes another
  * way if that code does.
  */
-import type { LabAction, LabScript, LabView } from '../../../src/simulation/lab/index.js';
-import type { Sign } from '../stage/legend-signs.js';
+import type { LabAction, LabScript, LabView } from '../../../src/simulation/lab/index.ts';
+import type { Sign } from '../stage/legend-signs.ts';
 
 /** Findings of cards for later ones and the texts, such as `leader` or `term`. */
 export type Notes = Readonly<Record<string, number | string>>;

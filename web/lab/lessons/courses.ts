@@ -1,11 +1,11 @@
 /** The two courses: five members through the six steps, three members through the two kinds of reads. */
-import { labScript } from '../../../src/simulation/lab/index.js';
-import type { Course, Lesson } from './card.js';
-import { CRASH, REMAIN, RETURN } from './crash.js';
-import { ELECTION } from './election.js';
-import { PARTITION } from './partition.js';
-import { LINEARIZABLE, SERIALIZABLE } from './reads.js';
-import { WRITE } from './write.js';
+import { labScript } from '../../../src/simulation/lab/index.ts';
+import type { Course, Lesson } from './card.ts';
+import { CRASH, REMAIN, RETURN } from './crash.ts';
+import { ELECTION } from './election.ts';
+import { PARTITION } from './partition.ts';
+import { LINEARIZABLE, SERIALIZABLE } from './reads.ts';
+import { WRITE } from './write.ts';
 
 /**
  * Raft as the paper has it: without pre-vote each campaign is one round, and without check-quorum a leader that is cut off

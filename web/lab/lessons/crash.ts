@@ -1,6 +1,6 @@
 /** Steps 3 to 5: the leader crashes with an uncommitted entry, the others elect and go on, and it comes back. */
-import type { LabView } from '../../../src/simulation/lab/index.js';
-import { card, type Lesson, type Notes, numberIn, TIMER_SPEED } from './card.js';
+import type { LabView } from '../../../src/simulation/lab/index.ts';
+import { card, type Lesson, type Notes, numberIn, TIMER_SPEED } from './card.ts';
 import {
   agree,
   candidateOf,
@@ -12,7 +12,7 @@ import {
   memberOf,
   operationOf,
   running,
-} from './observe.js';
+} from './observe.ts';
 
 const crashedIn = (notes: Notes): number => numberIn(notes, 'crashed');
 const lostIn = (notes: Notes): number => numberIn(notes, 'lost');

@@ -1,6 +1,6 @@
 /** Step 1: from five followers to a leader (thesis 3.4). */
-import { card, type Lesson, numberIn, TIMER_SPEED } from './card.js';
-import { candidateOf, leaderOf, running } from './observe.js';
+import { card, type Lesson, numberIn, TIMER_SPEED } from './card.ts';
+import { candidateOf, leaderOf, running } from './observe.ts';
 
 export const ELECTION: Lesson = {
   id: 'election',

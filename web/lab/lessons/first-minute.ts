@@ -8,9 +8,9 @@ import {
   type LabScript,
   type LabView,
   labScript,
-} from '../../../src/simulation/lab/index.js';
-import type { Session } from '../session/session.js';
-import { candidateOf, leaderOf } from './observe.js';
+} from '../../../src/simulation/lab/index.ts';
+import type { Session } from '../session/session.ts';
+import { candidateOf, leaderOf } from './observe.ts';
 
 /**
  * `steady`: a leader is at work; `silent`: it was killed; `voting`: a member campaigns; `recovered`: another one leads.

@@ -1,17 +1,17 @@
 /** The machine against the engine, with a port that plays at once instead of frame by frame. */
 import assert from 'node:assert/strict';
-import { LabRun, type LabScript, type LabView, type Place } from '../../../src/simulation/lab/index.js';
-import { test } from '../../../tests/support/fixtures/unhooked-test.js';
-import { neighbour, placeOf as placeIn, viewAtPlace } from '../session/places.js';
-import { COURSES, LESSON_IDS, placeOf } from './courses.js';
+import { LabRun, type LabScript, type LabView, type Place } from '../../../src/simulation/lab/index.ts';
+import { test } from '../../../tests/support/fixtures/unhooked-test.ts';
+import { neighbour, placeOf as placeIn, viewAtPlace } from '../session/places.ts';
+import { COURSES, LESSON_IDS, placeOf } from './courses.ts';
 import {
   type Bookmark,
   LessonMachine,
   type LessonPhase,
   type LessonPort,
   type LessonState,
-} from './lesson-machine.js';
-import { rehearse } from './rehearse.js';
+} from './lesson-machine.ts';
+import { rehearse } from './rehearse.ts';
 
 /** A session without a screen. `settle` plays as long as a lesson wants it played. */
 class Player implements LessonPort {

@@ -3,10 +3,10 @@
  * free play. One press of a key goes one card on, whatever is going on; another one goes back to where the run stood
  * still before. It acts on the run through a port and waits for conditions of the view; it draws nothing.
  */
-import type { LabAction, LabScript, LabView, Place } from '../../../src/simulation/lab/index.js';
-import { isAtOrAfter } from '../session/places.js';
-import type { Card, Lesson, Notes } from './card.js';
-import { lessonAfter, placeOf } from './courses.js';
+import type { LabAction, LabScript, LabView, Place } from '../../../src/simulation/lab/index.ts';
+import { isAtOrAfter } from '../session/places.ts';
+import type { Card, Lesson, Notes } from './card.ts';
+import { lessonAfter, placeOf } from './courses.ts';
 
 export type LessonPhase =
   /** The run is being brought to where the lesson begins. */

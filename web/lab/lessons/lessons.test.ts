@@ -1,14 +1,14 @@
 /** The lessons run on the engine itself: what each card waits for comes, and the texts have what they speak of. */
 import assert from 'node:assert/strict';
-import { LabRun, type LabView } from '../../../src/simulation/lab/index.js';
-import { test } from '../../../tests/support/fixtures/unhooked-test.js';
-import { lessonTexts as english } from '../i18n/en/lessons.js';
-import { lessonTexts as chinese } from '../i18n/zh-cn/lessons.js';
-import { neighbour } from '../session/places.js';
-import type { Card, Notes } from './card.js';
-import { COURSES, LESSON_IDS } from './courses.js';
-import { entryOf, leaderOf, leadersOf, memberOf, operationOf } from './observe.js';
-import { rehearse, rehearseCard } from './rehearse.js';
+import { LabRun, type LabView } from '../../../src/simulation/lab/index.ts';
+import { test } from '../../../tests/support/fixtures/unhooked-test.ts';
+import { lessonTexts as english } from '../i18n/en/lessons.ts';
+import { lessonTexts as chinese } from '../i18n/zh-cn/lessons.ts';
+import { neighbour } from '../session/places.ts';
+import type { Card, Notes } from './card.ts';
+import { COURSES, LESSON_IDS } from './courses.ts';
+import { entryOf, leaderOf, leadersOf, memberOf, operationOf } from './observe.ts';
+import { rehearse, rehearseCard } from './rehearse.ts';
 
 /** Other seeds elect others, after other times: the lessons must cope with those as well. */
 const SEEDS = [1, 2, 3, 4];

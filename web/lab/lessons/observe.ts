@@ -1,5 +1,5 @@
 /** Questions of lessons and scenarios to a view. */
-import type { EntryView, LabView, MemberView, OperationView } from '../../../src/simulation/lab/index.js';
+import type { EntryView, LabView, MemberView, OperationView } from '../../../src/simulation/lab/index.ts';
 
 export function memberOf(view: LabView, id: number): MemberView | undefined {
   return view.members[id - 1];

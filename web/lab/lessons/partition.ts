@@ -1,7 +1,7 @@
 /** Step 6: two leaders on two sides of a partition, and three of five members down: late or no answers, no wrong ones. */
-import type { LabAction, LabView } from '../../../src/simulation/lab/index.js';
-import { type Card, card, type Lesson, type Notes, numberIn, TIMER_SPEED } from './card.js';
-import { agree, followersOf, hasResponse, holdsDurably, leaderOf, memberOf, operationOf } from './observe.js';
+import type { LabAction, LabView } from '../../../src/simulation/lab/index.ts';
+import { type Card, card, type Lesson, type Notes, numberIn, TIMER_SPEED } from './card.ts';
+import { agree, followersOf, hasResponse, holdsDurably, leaderOf, memberOf, operationOf } from './observe.ts';
 
 /** How long a client is watched getting no answer. */
 const SHORT_WAIT_MS = 700;

@@ -1,7 +1,7 @@
 /** Steps 7 and 8: a serializable read that is stale, and a linearizable one that waits (thesis 6.4). */
-import type { LabView, OperationStepName } from '../../../src/simulation/lab/index.js';
-import { card, type Lesson, type Notes, numberIn, TIMER_SPEED } from './card.js';
-import { followersOf, hasResponse, leaderOf, memberOf, operationOf, valueIn } from './observe.js';
+import type { LabView, OperationStepName } from '../../../src/simulation/lab/index.ts';
+import { card, type Lesson, type Notes, numberIn, TIMER_SPEED } from './card.ts';
+import { followersOf, hasResponse, leaderOf, memberOf, operationOf, valueIn } from './observe.ts';
 
 const SECTIONS = { paper: '8', thesis: '6.4' };
 

@@ -1,7 +1,7 @@
 /** Plays cards without a reader: to begin a course in its middle, and to test that the awaited events come. */
-import { LabRun } from '../../../src/simulation/lab/index.js';
-import type { Card, Course, Notes } from './card.js';
-import type { Bookmark } from './lesson-machine.js';
+import { LabRun } from '../../../src/simulation/lab/index.ts';
+import type { Card, Course, Notes } from './card.ts';
+import type { Bookmark } from './lesson-machine.ts';
 
 export class CardOverdueError extends Error {
   constructor(lesson: string, card: string, limitMs: number) {

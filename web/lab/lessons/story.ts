@@ -3,15 +3,15 @@
  * Meanwhile the stage has the page to itself; the laboratory with all its panels opens on demand. One for each session.
  */
 import { type Accessor, createSignal, type Setter } from 'solid-js';
-import type { LabAction, RunEnd } from '../../../src/simulation/lab/index.js';
-import type { Scenario } from '../gallery/scenario.js';
-import { isAtOrAfter, placeOf as placeIn, viewAtPlace } from '../session/places.js';
-import { DEFAULT_SPEED, type Session } from '../session/session.js';
-import type { Card } from './card.js';
-import { placeOf } from './courses.js';
-import { FirstMinute } from './first-minute.js';
-import { LessonMachine, type LessonPort, type LessonState, NO_LESSON } from './lesson-machine.js';
-import { rehearse } from './rehearse.js';
+import type { LabAction, RunEnd } from '../../../src/simulation/lab/index.ts';
+import type { Scenario } from '../gallery/scenario.ts';
+import { isAtOrAfter, placeOf as placeIn, viewAtPlace } from '../session/places.ts';
+import { DEFAULT_SPEED, type Session } from '../session/session.ts';
+import type { Card } from './card.ts';
+import { placeOf } from './courses.ts';
+import { FirstMinute } from './first-minute.ts';
+import { LessonMachine, type LessonPort, type LessonState, NO_LESSON } from './lesson-machine.ts';
+import { rehearse } from './rehearse.ts';
 
 /** A scenario on the stage, as it is or with its rule broken. */
 export interface OpenScenario {

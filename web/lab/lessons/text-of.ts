@@ -1,6 +1,6 @@
 /** The texts of lessons, by the names of lesson, card and part. */
-import { type TextKey, t } from '../i18n/index.js';
-import type { Notes } from './card.js';
+import { type TextKey, t } from '../i18n/index.ts';
+import type { Notes } from './card.ts';
 
 /** `caption`: read while it happens; `why`: the explanation behind "more". */
 export type CardPart = 'caption' | 'why';

@@ -1,7 +1,7 @@
 /** Step 2: a write in its two phases: copied (dashed boxes), then committed (solid boxes) (thesis 3.5). */
-import type { LabView, OperationView } from '../../../src/simulation/lab/index.js';
-import { type Card, card, type Lesson, type Notes, numberIn } from './card.js';
-import { hasResponse, holdsDurably, leaderOf, memberOf, operationOf, running } from './observe.js';
+import type { LabView, OperationView } from '../../../src/simulation/lab/index.ts';
+import { type Card, card, type Lesson, type Notes, numberIn } from './card.ts';
+import { hasResponse, holdsDurably, leaderOf, memberOf, operationOf, running } from './observe.ts';
 
 const SECTIONS = { paper: '5.3', thesis: '3.5' };
 

@@ -1,9 +1,9 @@
 /** The keys and values of a member, the newest first. A button counts those that do not fit, and opens the full list. */
 import type { JSX } from '@solidjs/web';
 import { createEffect, createMemo, createSignal, For, onSettled, Show } from 'solid-js';
-import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import { isWrite } from './columns.js';
+import type { MemberView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import { isWrite } from './columns.ts';
 
 export function KeyStrip(props: { readonly member: MemberView; readonly onMore: () => void }): JSX.Element {
   let strip!: HTMLDivElement;

@@ -1,13 +1,13 @@
 /** One entry of one member, or all that set the cluster up: dashed, solid or filled, by what the member knows of it. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, Show } from 'solid-js';
-import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { termClass } from '../theme/term-style.js';
-import { type Box, boxOf, entryIn } from './box.js';
-import { boxText } from './box-text.js';
-import { boxLabel, type Column, isWrite } from './columns.js';
+import type { MemberView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { termClass } from '../theme/term-style.ts';
+import { type Box, boxOf, entryIn } from './box.ts';
+import { boxText } from './box-text.ts';
+import { boxLabel, type Column, isWrite } from './columns.ts';
 
 export function LogBox(props: {
   readonly session: Session;

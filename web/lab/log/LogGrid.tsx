@@ -4,20 +4,20 @@
  */
 import type { JSX } from '@solidjs/web';
 import { createMemo, For, Match, onSettled, Show, Switch } from 'solid-js';
-import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import { holdsDurably } from '../lessons/observe.js';
-import { ReadSteps } from '../read/ReadSteps.js';
-import { shownRead } from '../read/shown-read.js';
-import type { Session } from '../session/session.js';
-import { roleOf, stateOf } from '../stage/member-look.js';
-import { termClass } from '../theme/term-style.js';
-import { entryAt, presentLeader } from './box.js';
-import type { Column } from './columns.js';
-import { KeyStrip } from './KeyStrip.js';
-import { LogBox } from './LogBox.js';
-import type { ShownWindow } from './shown-window.js';
-import { hiddenWrites, type Side } from './window.js';
+import type { MemberView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import { holdsDurably } from '../lessons/observe.ts';
+import { ReadSteps } from '../read/ReadSteps.tsx';
+import { shownRead } from '../read/shown-read.ts';
+import type { Session } from '../session/session.ts';
+import { roleOf, stateOf } from '../stage/member-look.ts';
+import { termClass } from '../theme/term-style.ts';
+import { entryAt, presentLeader } from './box.ts';
+import type { Column } from './columns.ts';
+import { KeyStrip } from './KeyStrip.tsx';
+import { LogBox } from './LogBox.tsx';
+import type { ShownWindow } from './shown-window.ts';
+import { hiddenWrites, type Side } from './window.ts';
 
 /** How wide a letter is; logs.css says the same. */
 const LETTER_EM = 0.66;

@@ -1,7 +1,7 @@
 /** A box of the log grid in words, for tooltips and screen readers. */
-import { t } from '../i18n/index.js';
-import type { Box } from './box.js';
-import { summaryOf } from './columns.js';
+import { t } from '../i18n/index.ts';
+import type { Box } from './box.ts';
+import { summaryOf } from './columns.ts';
 
 export function boxText(member: number, box: Box): string {
   const { entry } = box;

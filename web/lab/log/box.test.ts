@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EntryView, MemberView } from '../../../src/simulation/lab/index.js';
-import { boxOf, entryAt, presentLeader } from './box.js';
+import type { EntryView, MemberView } from '../../../src/simulation/lab/index.ts';
+import { boxOf, entryAt, presentLeader } from './box.ts';
 
 const entry = (index: number, term: number): EntryView => ({
   index,

@@ -1,5 +1,5 @@
 /** How an entry stands on one member, as the sign by which the log grid shows it. */
-import type { EntryView, MemberView } from '../../../src/simulation/lab/index.js';
+import type { EntryView, MemberView } from '../../../src/simulation/lab/index.ts';
 
 /** `dashed`: appended, not known to be committed; `solid`: committed; `filled`: applied as well. */
 export type BoxStyle = 'dashed' | 'solid' | 'filled';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LabRun, labScript } from '../../../src/simulation/lab/index.js';
-import { columnsOf } from './columns.js';
+import { LabRun, labScript } from '../../../src/simulation/lab/index.ts';
+import { columnsOf } from './columns.ts';
 
 async function withWrites(): Promise<LabRun> {
   const run = await LabRun.create(labScript(7, 5));

@@ -2,9 +2,9 @@
  * The columns of the log grid. An index has one column for all members, as wide as what is written there. What only set
  * the cluster up (its members, their addresses) is one small column in front: a story begins with the first write.
  */
-import type { EntryView, MemberView } from '../../../src/simulation/lab/index.js';
-import { known, t } from '../i18n/index.js';
-import { entryAt } from './box.js';
+import type { EntryView, MemberView } from '../../../src/simulation/lab/index.ts';
+import { known, t } from '../i18n/index.ts';
+import { entryAt } from './box.ts';
 
 export interface Column {
   /** The entries it stands for; one, but for those of the beginning. */

@@ -1,9 +1,9 @@
 /** The part of the logs that the page shows. The grid draws it, and the legend explains it. */
 import { type Accessor, createMemo, createSignal } from 'solid-js';
-import { storyOf } from '../lessons/story.js';
-import type { Session } from '../session/session.js';
-import { type Column, columnsOf } from './columns.js';
-import { type LogWindow, windowOf } from './window.js';
+import { storyOf } from '../lessons/story.ts';
+import type { Session } from '../session/session.ts';
+import { type Column, columnsOf } from './columns.ts';
+import { type LogWindow, windowOf } from './window.ts';
 
 /** In letters, until the grid has been measured. */
 const FIRST_ROOM = 40;

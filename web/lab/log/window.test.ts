@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Focus, windowOf } from './window.js';
+import { type Focus, windowOf } from './window.ts';
 
 /** Each is ten letters wide with its frame. */
 const COLUMNS = [1, 2, 3, 4, 5].map((index) => ({ from: index, to: index, letters: 7.6 }));

@@ -1,6 +1,6 @@
 /** Which columns of the logs are in view, and what each member has outside them. */
-import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { type Column, isWrite } from './columns.js';
+import type { MemberView } from '../../../src/simulation/lab/index.ts';
+import { type Column, isWrite } from './columns.ts';
 
 /** A box's border, its tick, and the gap to the next one, in letters. logs.css has the same widths. */
 const FRAME_LETTERS = 2.4;

@@ -13,32 +13,32 @@ import {
   type Signal,
   Switch,
 } from 'solid-js';
-import { CaptionBar } from '../caption/CaptionBar.js';
-import { type More, MorePanel } from '../caption/MorePanel.js';
-import { ActBar } from '../controls/ActBar.js';
-import { holdDuringPresses } from '../controls/hold.js';
-import { followKeys } from '../controls/keyboard.js';
-import { GalleryDialog } from '../gallery/GalleryDialog.js';
-import { language, t } from '../i18n/index.js';
-import { Inspector } from '../inspector/Inspector.js';
-import { StoryPanel } from '../lessons/StoryPanel.js';
-import { storyOf } from '../lessons/story.js';
-import { LogGrid } from '../log/LogGrid.js';
-import { createShownWindow } from '../log/shown-window.js';
-import { ReadSteps } from '../read/ReadSteps.js';
-import { RecordingMark } from '../record/RecordingMark.js';
-import type { Session } from '../session/session.js';
-import { keepAddress } from '../share/address.js';
-import { ShareDialog } from '../share/ShareDialog.js';
-import { Legend } from '../stage/Legend.js';
-import { Stage } from '../stage/Stage.js';
-import { EventList } from '../timeline/EventList.js';
-import { type Drawer, Drawers, TimePlace } from './Drawers.js';
-import { Foot } from './Foot.js';
-import { HelpDialog } from './HelpDialog.js';
-import { NewDialog } from './NewDialog.js';
-import { Notices } from './Notices.js';
-import { type Sheet, TopBar } from './TopBar.js';
+import { CaptionBar } from '../caption/CaptionBar.tsx';
+import { type More, MorePanel } from '../caption/MorePanel.tsx';
+import { ActBar } from '../controls/ActBar.tsx';
+import { holdDuringPresses } from '../controls/hold.ts';
+import { followKeys } from '../controls/keyboard.ts';
+import { GalleryDialog } from '../gallery/GalleryDialog.tsx';
+import { language, t } from '../i18n/index.ts';
+import { Inspector } from '../inspector/Inspector.tsx';
+import { StoryPanel } from '../lessons/StoryPanel.tsx';
+import { storyOf } from '../lessons/story.ts';
+import { LogGrid } from '../log/LogGrid.tsx';
+import { createShownWindow } from '../log/shown-window.ts';
+import { ReadSteps } from '../read/ReadSteps.tsx';
+import { RecordingMark } from '../record/RecordingMark.tsx';
+import type { Session } from '../session/session.ts';
+import { keepAddress } from '../share/address.ts';
+import { ShareDialog } from '../share/ShareDialog.tsx';
+import { Legend } from '../stage/Legend.tsx';
+import { Stage } from '../stage/Stage.tsx';
+import { EventList } from '../timeline/EventList.tsx';
+import { type Drawer, Drawers, TimePlace } from './Drawers.tsx';
+import { Foot } from './Foot.tsx';
+import { HelpDialog } from './HelpDialog.tsx';
+import { NewDialog } from './NewDialog.tsx';
+import { Notices } from './Notices.tsx';
+import { type Sheet, TopBar } from './TopBar.tsx';
 
 /** The lanes of time are open on a high screen, and on a phone, where they are a sheet. */
 const HAS_ROOM_FOR_TIME = '(min-height: 860px), (max-width: 860px), (max-height: 500px)';

@@ -1,11 +1,11 @@
 /** The place of time, and on a narrow page what opens the sheets. */
 import type { JSX } from '@solidjs/web';
 import { flush, Show } from 'solid-js';
-import { PlayButton } from '../controls/PlayButton.js';
-import { Transport } from '../controls/Transport.js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { Timeline } from '../timeline/Timeline.js';
+import { PlayButton } from '../controls/PlayButton.tsx';
+import { Transport } from '../controls/Transport.tsx';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { Timeline } from '../timeline/Timeline.tsx';
 
 /** On a narrow page only one of them is open. */
 export type Drawer = 'inspector' | 'time' | null;

@@ -1,8 +1,8 @@
 /** The proof that this is a run of the server's code and can be had again: seed, event, hash. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
 
 export function Foot(props: { readonly session: Session }): JSX.Element {
   const view = () => props.session.view();

@@ -1,9 +1,9 @@
 /** The meaning of keys and signs. */
 import type { JSX } from '@solidjs/web';
 import { For } from 'solid-js';
-import { Dialog } from '../../kit/Dialog.js';
-import { type TextKey, t } from '../i18n/index.js';
-import { Sign, type SignName } from './Sign.js';
+import { Dialog } from '../../kit/Dialog.tsx';
+import { type TextKey, t } from '../i18n/index.ts';
+import { Sign, type SignName } from './Sign.tsx';
 
 const KEYS: readonly (readonly [string, TextKey])[] = [
   ['Space', 'help.space'],

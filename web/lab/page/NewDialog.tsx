@@ -7,11 +7,11 @@ import {
   type LabScript,
   labScript,
   MUTANT_NAMES,
-} from '../../../src/simulation/lab/index.js';
-import { Dialog } from '../../kit/Dialog.js';
-import { type TextKey, t } from '../i18n/index.js';
-import { storyOf } from '../lessons/story.js';
-import type { Session } from '../session/session.js';
+} from '../../../src/simulation/lab/index.ts';
+import { Dialog } from '../../kit/Dialog.tsx';
+import { type TextKey, t } from '../i18n/index.ts';
+import { storyOf } from '../lessons/story.ts';
+import type { Session } from '../session/session.ts';
 
 const SIZES: readonly number[] = [3, 4, 5, 6, 7];
 const SWITCHES = ['preVote', 'checkQuorum', 'failover', 'leaseReads'] as const;

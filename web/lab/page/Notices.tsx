@@ -1,12 +1,12 @@
 /** Notices above the stage: a broken rule, a refused action, a held write, a link that cannot be opened, work under way. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, onSettled, Show } from 'solid-js';
-import { t } from '../i18n/index.js';
-import { heldText } from '../inspector/operation-text.js';
-import { storyOf } from '../lessons/story.js';
-import type { Session } from '../session/session.js';
-import { refusedChangeText } from './refused-change.js';
-import { ViolationBar } from './ViolationBar.js';
+import { t } from '../i18n/index.ts';
+import { heldText } from '../inspector/operation-text.ts';
+import { storyOf } from '../lessons/story.ts';
+import type { Session } from '../session/session.ts';
+import { refusedChangeText } from './refused-change.ts';
+import { ViolationBar } from './ViolationBar.tsx';
 
 export function Notices(props: { readonly session: Session; readonly isLab: boolean }): JSX.Element {
   const { session } = props;

@@ -1,7 +1,7 @@
 /** The signs of the help sheet, drawn with the classes of the page itself, so that they cannot differ. */
 import type { JSX } from '@solidjs/web';
 import { Match, Show, Switch } from 'solid-js';
-import { CROWN } from '../../kit/member-shape.js';
+import { CROWN } from '../../kit/member-shape.ts';
 
 export type SignName =
   | 'follower'

@@ -1,11 +1,11 @@
 /** Name, the guided steps, what else there is, language and colours. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import { Mark, Settings } from '../../kit/Settings.js';
-import { Steps } from '../caption/Steps.js';
-import { t } from '../i18n/index.js';
-import { storyOf } from '../lessons/story.js';
-import type { Session } from '../session/session.js';
+import { Mark, Settings } from '../../kit/Settings.tsx';
+import { Steps } from '../caption/Steps.tsx';
+import { t } from '../i18n/index.ts';
+import { storyOf } from '../lessons/story.ts';
+import type { Session } from '../session/session.ts';
 
 export type Sheet = 'help' | 'new' | 'gallery' | 'share';
 

@@ -1,12 +1,12 @@
 /** Red across the stage once a rule is broken: the rule, the members, the write at stake, and a way to the event before. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import type { LabView, ViolationView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import { operationText } from '../inspector/operation-text.js';
-import { entryAt } from '../log/box.js';
-import { isWrite, summaryOf } from '../log/columns.js';
-import type { Session } from '../session/session.js';
+import type { LabView, ViolationView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import { operationText } from '../inspector/operation-text.ts';
+import { entryAt } from '../log/box.ts';
+import { isWrite, summaryOf } from '../log/columns.ts';
+import type { Session } from '../session/session.ts';
 
 /** The one violation that is shown: the first that concerns a client's write, else the first one. */
 export interface Broken {

@@ -1,6 +1,6 @@
 /** Explains why a change of the members or the leader failed. */
-import { MEMBERS_MAX } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
+import { MEMBERS_MAX } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
 
 const REASONS = [
   [/too many learner/, 'learners'],

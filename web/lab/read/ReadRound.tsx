@@ -1,9 +1,9 @@
 /** The round of heartbeats that confirms a read: a line from the leader to each voter, with a tick once it has responded. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, For, Show } from 'solid-js';
-import type { Session } from '../session/session.js';
-import { between, type Point } from '../stage/geometry.js';
-import { shownRead } from './shown-read.js';
+import type { Session } from '../session/session.ts';
+import { between, type Point } from '../stage/geometry.ts';
+import { shownRead } from './shown-read.ts';
 
 export function ReadRound(props: {
   readonly session: Session;

@@ -1,10 +1,10 @@
 /** The three steps of a linearizable read, each with its present numbers. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import type { ReadState } from './read-state.js';
-import { shownRead } from './shown-read.js';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import type { ReadState } from './read-state.ts';
+import { shownRead } from './shown-read.ts';
 
 export function ReadSteps(props: { readonly session: Session }): JSX.Element {
   return (

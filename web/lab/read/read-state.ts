@@ -1,5 +1,5 @@
 /** How far the newest linearizable read is: its read index, its round of heartbeats, and its wait (thesis 6.4). */
-import type { LabView } from '../../../src/simulation/lab/index.js';
+import type { LabView } from '../../../src/simulation/lab/index.ts';
 
 /** A read that was answered stays on the page for this much simulated time. */
 const SHOWN_MS = 600;

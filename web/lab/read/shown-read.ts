@@ -1,6 +1,6 @@
-import { storyOf } from '../lessons/story.js';
-import type { Session } from '../session/session.js';
-import { type ReadState, readStateOf } from './read-state.js';
+import { storyOf } from '../lessons/story.ts';
+import type { Session } from '../session/session.ts';
+import { type ReadState, readStateOf } from './read-state.ts';
 
 /** The read that the page draws. Earlier steps have not explained reads yet, and free play has the inspector. */
 export function shownRead(session: Session): ReadState | undefined {

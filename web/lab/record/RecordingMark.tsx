@@ -1,8 +1,8 @@
 /** Says that a video is being recorded, and ends it. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import { t } from '../i18n/index.js';
-import { isRecording, stopRecording } from './recording.js';
+import { t } from '../i18n/index.ts';
+import { isRecording, stopRecording } from './recording.ts';
 
 export function RecordingMark(): JSX.Element {
   return (

@@ -1,6 +1,6 @@
 /** The stage, the logs and the caption as a video: painted on a canvas frame by frame, and recorded by the browser. */
 import { createSignal, flush } from 'solid-js';
-import { Painter } from './painter.js';
+import { Painter } from './painter.ts';
 
 const FRAMES_A_SECOND = 25;
 const BITS_A_SECOND = 4_000_000;

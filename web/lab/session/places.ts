@@ -1,5 +1,5 @@
 /** The views of an event: the moments on the way, if it has any, and its own view at last. */
-import type { LabView, Place, ViewableRun } from '../../../src/simulation/lab/index.js';
+import type { LabView, Place, ViewableRun } from '../../../src/simulation/lab/index.ts';
 
 export function viewsOf(run: ViewableRun, event: number): readonly LabView[] {
   const moments = run.momentsOf(event);

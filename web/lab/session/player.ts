@@ -3,8 +3,8 @@
  * client's change takes several steps at the same simulated time, each is held for a moment, if time passes slowly enough
  * to be looked at.
  */
-import type { LabView, ViewableRun } from '../../../src/simulation/lab/index.js';
-import { nextWithin, viewsOf } from './places.js';
+import type { LabView, ViewableRun } from '../../../src/simulation/lab/index.ts';
+import { nextWithin, viewsOf } from './places.ts';
 
 export type PauseWhen = (view: LabView) => boolean;
 

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { registerHooks } from 'node:module';
 import { test } from 'node:test';
-import { labScript } from '../../../src/simulation/lab/index.js';
-import type { Session as SessionType } from './session.js';
+import { labScript } from '../../../src/simulation/lab/index.ts';
+import type { Session as SessionType } from './session.ts';
 
 // Node.js would get Solid's server build, in which a write is visible without a flush.
 registerHooks({
   resolve: (name, context, next) =>
     next(name, name === 'solid-js' ? { ...context, conditions: ['browser'] } : context),
 });
-const { Session } = await import('./session.js');
+const { Session } = await import('./session.ts');
 
 const SEED = 11;
 

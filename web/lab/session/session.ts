@@ -21,11 +21,11 @@ import {
   SimRun,
   type SimRunOptions,
   type ViewableRun,
-} from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import { neighbour, placeOf, viewAtPlace } from './places.js';
-import { type PauseWhen, Player } from './player.js';
-import type { Selection } from './selection.js';
+} from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import { neighbour, placeOf, viewAtPlace } from './places.ts';
+import { type PauseWhen, Player } from './player.ts';
+import type { Selection } from './selection.ts';
 
 /** One timeline of a run. An action at an earlier time of a branch begins a new branch. */
 export interface Branch {

@@ -1,7 +1,7 @@
 /** A text field with a button that copies it. If the browser does not allow that, the reader can copy the text by hand. */
 import type { JSX } from '@solidjs/web';
 import { createSignal } from 'solid-js';
-import { t } from '../i18n/index.js';
+import { t } from '../i18n/index.ts';
 
 const COPIED_MS = 3000;
 

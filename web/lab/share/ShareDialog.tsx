@@ -1,14 +1,14 @@
 /** Things to take away: a link with a title that plays from a chosen moment, code for another page, and a video. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, For, onSettled, Show, untrack } from 'solid-js';
-import { type LabMark, TITLE_CHARS_MAX } from '../../../src/simulation/lab/index.js';
-import { Dialog } from '../../kit/Dialog.js';
-import { t } from '../i18n/index.js';
-import { storyOf } from '../lessons/story.js';
-import { canRecord, startRecording } from '../record/recording.js';
-import type { Session } from '../session/session.js';
-import { embedCode, linkTo, mayBeFramed, runFragment, type Shared, toldFragment } from './address.js';
-import { CopyField } from './CopyField.js';
+import { type LabMark, TITLE_CHARS_MAX } from '../../../src/simulation/lab/index.ts';
+import { Dialog } from '../../kit/Dialog.tsx';
+import { t } from '../i18n/index.ts';
+import { storyOf } from '../lessons/story.ts';
+import { canRecord, startRecording } from '../record/recording.ts';
+import type { Session } from '../session/session.ts';
+import { embedCode, linkTo, mayBeFramed, runFragment, type Shared, toldFragment } from './address.ts';
+import { CopyField } from './CopyField.tsx';
 
 /** So many moments are offered, the newest ones. */
 const MARKS_OFFERED = 20;

@@ -1,10 +1,10 @@
 /** Addresses for others: a link, and the code that puts the page into another one. */
 import { createEffect, createMemo } from 'solid-js';
-import { encodeScript } from '../../../src/simulation/lab/index.js';
-import { language } from '../i18n/index.js';
-import type { Story } from '../lessons/story.js';
-import { placeOf } from '../session/places.js';
-import type { Session } from '../session/session.js';
+import { encodeScript } from '../../../src/simulation/lab/index.ts';
+import { language } from '../i18n/index.ts';
+import type { Story } from '../lessons/story.ts';
+import { placeOf } from '../session/places.ts';
+import type { Session } from '../session/session.ts';
 
 /** `told`: the step or the scenario from its beginning; `run`: what is on the stage, from a moment to this one. */
 export type Shared = 'told' | 'run';

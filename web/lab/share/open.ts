@@ -5,13 +5,13 @@ import {
   LinkError,
   NewerLinkError,
   OutdatedLinkError,
-} from '../../../src/simulation/lab/index.js';
-import { SCENARIOS } from '../gallery/scenarios.js';
-import { t } from '../i18n/index.js';
-import { LESSON_IDS } from '../lessons/courses.js';
-import { storyOf } from '../lessons/story.js';
-import type { Session } from '../session/session.js';
-import { loadShared, noticeOf } from './replay.js';
+} from '../../../src/simulation/lab/index.ts';
+import { SCENARIOS } from '../gallery/scenarios.ts';
+import { t } from '../i18n/index.ts';
+import { LESSON_IDS } from '../lessons/courses.ts';
+import { storyOf } from '../lessons/story.ts';
+import type { Session } from '../session/session.ts';
+import { loadShared, noticeOf } from './replay.ts';
 
 /** `#gallery=` and `#lesson=` with a name; a scenario with its rule broken has `!` behind the name. */
 const NAMED = /^(gallery|lesson)=([A-Za-z0-9]+)(!?)$/;

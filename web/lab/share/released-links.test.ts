@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { crc32c } from '../../../src/base/stdx/index.js';
-import * as current from '../../../src/simulation/lab/index.js';
-import { linksOf } from '../../../tests/support/fixtures/lab-links.js';
-import { test } from '../../../tests/support/fixtures/unhooked-test.js';
-import { REPOSITORY_ROOT } from '../../../tests/support/harness/repository.js';
-import { SCENARIOS } from '../gallery/scenarios.js';
-import { LESSON_IDS } from '../lessons/courses.js';
-import { Session } from '../session/session.js';
-import { loadShared } from './replay.js';
+import { crc32c } from '../../../src/base/stdx/index.ts';
+import * as current from '../../../src/simulation/lab/index.ts';
+import { linksOf } from '../../../tests/support/fixtures/lab-links.ts';
+import { test } from '../../../tests/support/fixtures/unhooked-test.ts';
+import { REPOSITORY_ROOT } from '../../../tests/support/harness/repository.ts';
+import { SCENARIOS } from '../gallery/scenarios.ts';
+import { LESSON_IDS } from '../lessons/courses.ts';
+import { Session } from '../session/session.ts';
+import { loadShared } from './replay.ts';
 
 const NAMES = [
   ...LESSON_IDS.map((id) => `lesson=${id}`),

@@ -5,12 +5,12 @@ import {
   encodeSimLink,
   labScript,
   QUOIN_VERSION,
-} from '../../../src/simulation/lab/index.js';
-import { fragmentOf, payloadOf } from '../../../tests/support/fixtures/lab-links.js';
-import { test } from '../../../tests/support/fixtures/unhooked-test.js';
-import { Session } from '../session/session.js';
-import { runFragment } from './address.js';
-import { loadShared, noticeOf } from './replay.js';
+} from '../../../src/simulation/lab/index.ts';
+import { fragmentOf, payloadOf } from '../../../tests/support/fixtures/lab-links.ts';
+import { test } from '../../../tests/support/fixtures/unhooked-test.ts';
+import { Session } from '../session/session.ts';
+import { runFragment } from './address.ts';
+import { loadShared, noticeOf } from './replay.ts';
 
 const HASH = '0123456789abcdef';
 

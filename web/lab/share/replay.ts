@@ -4,10 +4,10 @@ import {
   type LabScript,
   QUOIN_VERSION,
   type RunEnd,
-} from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import type { SharedRun } from '../lessons/story.js';
-import type { Session } from '../session/session.js';
+} from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import type { SharedRun } from '../lessons/story.ts';
+import type { Session } from '../session/session.ts';
 
 /** A link without a starting point shows this much simulated time before its end. */
 const SHOWN_MS = 2000;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { LabRun, SIZE_MAX, SIZE_MIN } from '../../../src/simulation/lab/index.js';
-import { test } from '../../../tests/support/fixtures/unhooked-test.js';
-import { whatIfScript } from './what-if-script.js';
+import { LabRun, SIZE_MAX, SIZE_MIN } from '../../../src/simulation/lab/index.ts';
+import { test } from '../../../tests/support/fixtures/unhooked-test.ts';
+import { whatIfScript } from './what-if-script.ts';
 
 for (const role of ['leader', 'follower'] as const) {
   test(`a cluster that loses its ${role} still accepts a write`, async () => {

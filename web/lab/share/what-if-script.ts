@@ -1,5 +1,5 @@
 /** The script in which a cluster loses one member and is then written to. */
-import { LabRun, type LabScript, type LabView, labScript } from '../../../src/simulation/lab/index.js';
+import { LabRun, type LabScript, type LabView, labScript } from '../../../src/simulation/lab/index.ts';
 
 const SEED = 1;
 /** Lets every member hear of a new leader. */

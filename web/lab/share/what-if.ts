@@ -1,9 +1,9 @@
 /** The simulation that the console links to: `?what-if=SIZE,leader` or `?what-if=SIZE,follower`. */
-import { SIZE_MAX, SIZE_MIN } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import { storyOf } from '../lessons/story.js';
-import type { Session } from '../session/session.js';
-import { whatIfScript } from './what-if-script.js';
+import { SIZE_MAX, SIZE_MIN } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import { storyOf } from '../lessons/story.ts';
+import type { Session } from '../session/session.ts';
+import { whatIfScript } from './what-if-script.ts';
 
 /** Returns false if the address asks for no such simulation. */
 export async function openWhatIf(session: Session, query: string | null): Promise<boolean> {

@@ -1,14 +1,14 @@
 /** Draws each client next to the member that it has asked, with its request and the outcome. */
 import type { JSX } from '@solidjs/web';
 import { type Accessor, createMemo, For, Show } from 'solid-js';
-import type { OperationView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import { operationText, resultText } from '../inspector/operation-text.js';
-import { lettersOf } from '../log/columns.js';
-import type { Session } from '../session/session.js';
-import { clientPoint, distanceTo, nearestIn, type Surroundings } from './free-places.js';
-import { type Area, between, type Point, TIMER_RADIUS } from './geometry.js';
-import type { Standing } from './standing.js';
+import type { OperationView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import { operationText, resultText } from '../inspector/operation-text.ts';
+import { lettersOf } from '../log/columns.ts';
+import type { Session } from '../session/session.ts';
+import { clientPoint, distanceTo, nearestIn, type Surroundings } from './free-places.ts';
+import { type Area, between, type Point, TIMER_RADIUS } from './geometry.ts';
+import type { Standing } from './standing.ts';
 
 /** An answer stays on the stage so long, simulated, unless another request follows it. */
 const SHOWN_MS = 600;

@@ -1,8 +1,8 @@
 /** Drawing around members cuts them off from the others. A line can start anywhere. A click on the empty ground clears the selection. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, flush, onSettled, Show } from 'solid-js';
-import type { Session } from '../session/session.js';
-import { isInside, type Point } from './geometry.js';
+import type { Session } from '../session/session.ts';
+import { isInside, type Point } from './geometry.ts';
 
 /** A pointer that stays this near to where it was pressed makes a click. */
 const CLICK_RADIUS = 24;

@@ -1,12 +1,12 @@
 /** One line that says what the colours, boxes and shapes on the stage mean, drawn with the page's own signs. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, For, Match, Switch } from 'solid-js';
-import { type TextKey, t } from '../i18n/index.js';
-import { storyOf } from '../lessons/story.js';
-import type { LogWindow } from '../log/window.js';
-import type { Session } from '../session/session.js';
-import { termClass } from '../theme/term-style.js';
-import { extended, fewest, type Sign, signsOf } from './legend-signs.js';
+import { type TextKey, t } from '../i18n/index.ts';
+import { storyOf } from '../lessons/story.ts';
+import type { LogWindow } from '../log/window.ts';
+import type { Session } from '../session/session.ts';
+import { termClass } from '../theme/term-style.ts';
+import { extended, fewest, type Sign, signsOf } from './legend-signs.ts';
 
 /** Of messages, in a view box of 20 by 20. */
 const PATHS: Readonly<Partial<Record<Sign, string>>> = {

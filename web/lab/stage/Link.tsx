@@ -1,10 +1,10 @@
 /** The link of two members. A click cuts it or heals it; the inspector cuts one way only. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, Show } from 'solid-js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { between, lane, type Point } from './geometry.js';
-import { type LinkCut, linkCut, linkText } from './link-look.js';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { between, lane, type Point } from './geometry.ts';
+import { type LinkCut, linkCut, linkText } from './link-look.ts';
 
 export function Link(props: {
   readonly session: Session;

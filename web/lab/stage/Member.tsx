@@ -5,16 +5,16 @@
  */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { MemberBody } from '../../kit/MemberBody.js';
-import { CROWN } from '../../kit/member-shape.js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { termClass } from '../theme/term-style.js';
-import { campaigns, noteOf, PIP, VOTES_Y } from './below-member.js';
-import { type Point, TIMER_RADIUS } from './geometry.js';
-import { isRunning, roleOf, stateOf } from './member-look.js';
-import { TimerRing } from './TimerRing.js';
+import type { MemberView } from '../../../src/simulation/lab/index.ts';
+import { MemberBody } from '../../kit/MemberBody.tsx';
+import { CROWN } from '../../kit/member-shape.ts';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { termClass } from '../theme/term-style.ts';
+import { campaigns, noteOf, PIP, VOTES_Y } from './below-member.ts';
+import { type Point, TIMER_RADIUS } from './geometry.ts';
+import { isRunning, roleOf, stateOf } from './member-look.ts';
+import { TimerRing } from './TimerRing.tsx';
 
 const BODY_GROWTH = 0.38;
 

@@ -1,14 +1,14 @@
 /** A message on its way: what it is for by its shape, requests filled and answers hollow, its term by its colour. */
 import type { JSX } from '@solidjs/web';
 import { Match, Show, Switch } from 'solid-js';
-import type { MessageView } from '../../../src/simulation/lab/index.js';
-import { reducedMotion } from '../../kit/theme.js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { termClass } from '../theme/term-style.js';
-import { TEXT_SIZE } from './geometry.js';
-import { fieldOf, isResponse, nameKeyOf, shapeOf } from './message-look.js';
-import type { Label, MessagePlace } from './message-places.js';
+import type { MessageView } from '../../../src/simulation/lab/index.ts';
+import { reducedMotion } from '../../kit/theme.ts';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { termClass } from '../theme/term-style.ts';
+import { TEXT_SIZE } from './geometry.ts';
+import { fieldOf, isResponse, nameKeyOf, shapeOf } from './message-look.ts';
+import type { Label, MessagePlace } from './message-places.ts';
 
 export function Message(props: {
   readonly session: Session;

@@ -1,12 +1,12 @@
 /** The newest write in a member's log as a box below it: dashed, solid or filled like those of the log grid. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, Show } from 'solid-js';
-import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { boxOf } from '../log/box.js';
-import { entryText, isWrite } from '../log/columns.js';
-import { termClass } from '../theme/term-style.js';
-import { writeArea } from './below-member.js';
-import type { Point } from './geometry.js';
+import type { MemberView } from '../../../src/simulation/lab/index.ts';
+import { boxOf } from '../log/box.ts';
+import { entryText, isWrite } from '../log/columns.ts';
+import { termClass } from '../theme/term-style.ts';
+import { writeArea } from './below-member.ts';
+import type { Point } from './geometry.ts';
 
 export function NewestWrite(props: {
   readonly member: MemberView;

@@ -1,12 +1,12 @@
 /** A cut network: a ground for each group, a line between them, and under each whether it could commit. */
 import type { JSX } from '@solidjs/web';
 import { For, Show } from 'solid-js';
-import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import { lettersOf } from '../log/columns.js';
-import { type Frame, type Room, TEXT_SIZE } from './geometry.js';
-import { describeGroup, type Group } from './groups.js';
-import { leftBorder } from './standing.js';
+import type { MemberView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import { lettersOf } from '../log/columns.ts';
+import { type Frame, type Room, TEXT_SIZE } from './geometry.ts';
+import { describeGroup, type Group } from './groups.ts';
+import { leftBorder } from './standing.ts';
 
 const GROUP_TEXT_SIZE = 17;
 /** Of a bold letter, for each unit of the text's size. */

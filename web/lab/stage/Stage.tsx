@@ -4,25 +4,25 @@
  */
 import type { JSX } from '@solidjs/web';
 import { type Accessor, createMemo, createSignal, For, onSettled, Show } from 'solid-js';
-import type { MessageView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import { ReadRound } from '../read/ReadRound.js';
-import type { Session } from '../session/session.js';
-import { areasAround, noteY } from './below-member.js';
-import { ClientLines, Clients, createBubbles } from './Clients.js';
-import type { Surroundings } from './free-places.js';
-import { type Frame, frameOf, type Point } from './geometry.js';
-import { groupsOf } from './groups.js';
-import { Lasso } from './Lasso.js';
-import { Link } from './Link.js';
-import { createStanding } from './layout.js';
-import { Member } from './Member.js';
-import { Message } from './Message.js';
-import { labelsOf, placeOfMessage } from './message-places.js';
-import { NewestWrite } from './NewestWrite.js';
-import { Partition } from './Partition.js';
-import { borderBetween } from './standing.js';
-import { Textures } from './Textures.js';
+import type { MessageView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import { ReadRound } from '../read/ReadRound.tsx';
+import type { Session } from '../session/session.ts';
+import { areasAround, noteY } from './below-member.ts';
+import { ClientLines, Clients, createBubbles } from './Clients.tsx';
+import type { Surroundings } from './free-places.ts';
+import { type Frame, frameOf, type Point } from './geometry.ts';
+import { groupsOf } from './groups.ts';
+import { Lasso } from './Lasso.tsx';
+import { Link } from './Link.tsx';
+import { createStanding } from './layout.ts';
+import { Member } from './Member.tsx';
+import { Message } from './Message.tsx';
+import { labelsOf, placeOfMessage } from './message-places.ts';
+import { NewestWrite } from './NewestWrite.tsx';
+import { Partition } from './Partition.tsx';
+import { borderBetween } from './standing.ts';
+import { Textures } from './Textures.tsx';
 
 const NOWHERE: Point = { x: -200, y: -200 };
 /** Texts that move faster cannot be read. */

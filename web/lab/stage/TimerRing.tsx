@@ -1,9 +1,9 @@
 /** The election time-out running down around a member; a leader's ring is the time until its next heartbeat. */
 import type { JSX } from '@solidjs/web';
 import { Show } from 'solid-js';
-import type { MemberView } from '../../../src/simulation/lab/index.js';
-import type { Session } from '../session/session.js';
-import { TIMER_RADIUS } from './geometry.js';
+import type { MemberView } from '../../../src/simulation/lab/index.ts';
+import type { Session } from '../session/session.ts';
+import { TIMER_RADIUS } from './geometry.ts';
 
 /** Simulated. */
 const FRESH_MS = 25;

@@ -1,9 +1,9 @@
 /** The text under a member, and the space that a member takes outside its ring. */
-import type { MemberView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
-import { entryText, isWrite, lettersOf } from '../log/columns.js';
-import { type Area, MEMBER_RADIUS, type Point, type Size, TEXT_SIZE, TIMER_RADIUS } from './geometry.js';
-import { isRunning } from './member-look.js';
+import type { MemberView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
+import { entryText, isWrite, lettersOf } from '../log/columns.ts';
+import { type Area, MEMBER_RADIUS, type Point, type Size, TEXT_SIZE, TIMER_RADIUS } from './geometry.ts';
+import { isRunning } from './member-look.ts';
 
 /** From one pip of the votes to the next. */
 export const PIP = 13;

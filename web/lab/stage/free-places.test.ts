@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clientPoint, distanceTo, labelArea } from './free-places.js';
-import { type Area, frameOf, ringIn, TIMER_RADIUS, wholeRoom } from './geometry.js';
+import { clientPoint, distanceTo, labelArea } from './free-places.ts';
+import { type Area, frameOf, ringIn, TIMER_RADIUS, wholeRoom } from './geometry.ts';
 
 const areApart = (a: Area, b: Area): boolean =>
   Math.abs(a.x - b.x) >= (a.width + b.width) / 2 || Math.abs(a.y - b.y) >= (a.height + b.height) / 2;

@@ -1,5 +1,5 @@
 /** Finds places for the clients' bubbles and the messages' labels, where they cover nothing and nothing covers them. */
-import { type Area, between, type Point, type Room, type Size, TIMER_RADIUS } from './geometry.js';
+import { type Area, between, type Point, type Room, type Size, TIMER_RADIUS } from './geometry.ts';
 
 /** What is on the stage already. */
 export interface Surroundings {

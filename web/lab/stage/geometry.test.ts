@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { frameOf, isInside, lane, ringIn, TEXT_SIZE, TIMER_RADIUS, wholeRoom } from './geometry.js';
+import { frameOf, isInside, lane, ringIn, TEXT_SIZE, TIMER_RADIUS, wholeRoom } from './geometry.ts';
 
 /** The stage's pixels on phones, upright and on their side, and on a desktop. */
 const PLACES = [

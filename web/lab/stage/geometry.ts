@@ -3,7 +3,7 @@
  * place it has. Members stand on a ring, the first at the top and the others clockwise; clients stand outside of it,
  * beyond the member they speak to.
  */
-import { MEMBER_RADIUS } from '../../kit/member-shape.js';
+import { MEMBER_RADIUS } from '../../kit/member-shape.ts';
 
 export interface Point {
   readonly x: number;

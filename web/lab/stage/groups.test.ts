@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LabRun, labScript } from '../../../src/simulation/lab/index.js';
-import { describeGroup, groupsOf } from './groups.js';
-import { standingOf } from './standing.js';
+import { LabRun, labScript } from '../../../src/simulation/lab/index.ts';
+import { describeGroup, groupsOf } from './groups.ts';
+import { standingOf } from './standing.ts';
 
 const IDS = [1, 2, 3, 4, 5];
 

@@ -1,6 +1,6 @@
 /** A network that is cut into groups, where members hear only those of their own. */
-import type { CutView, MemberView } from '../../../src/simulation/lab/index.js';
-import { stateOf } from './member-look.js';
+import type { CutView, MemberView } from '../../../src/simulation/lab/index.ts';
+import { stateOf } from './member-look.ts';
 
 export interface Group {
   readonly members: readonly number[];

@@ -3,9 +3,9 @@
  * when it heals.
  */
 import { type Accessor, createEffect, createMemo, createSignal, untrack } from 'solid-js';
-import { reducedMotion } from '../../kit/theme.js';
-import { between, type Size } from './geometry.js';
-import { type Standing, standingOf } from './standing.js';
+import { reducedMotion } from '../../kit/theme.ts';
+import { between, type Size } from './geometry.ts';
+import { type Standing, standingOf } from './standing.ts';
 
 const MOVE_MS = 500;
 

@@ -1,10 +1,10 @@
 /** The legend explains what is on the stage, and what it has explained does not move. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LabRun, type LabView, labScript } from '../../../src/simulation/lab/index.js';
-import { columnsOf } from '../log/columns.js';
-import { windowOf } from '../log/window.js';
-import { extended, fewest, type Sign, signsOf } from './legend-signs.js';
+import { LabRun, type LabView, labScript } from '../../../src/simulation/lab/index.ts';
+import { columnsOf } from '../log/columns.ts';
+import { windowOf } from '../log/window.ts';
+import { extended, fewest, type Sign, signsOf } from './legend-signs.ts';
 
 const signsIn = (view: LabView, entry = 0, room = Number.POSITIVE_INFINITY) =>
   signsOf(view, windowOf(columnsOf(view.members), { entry }, room));

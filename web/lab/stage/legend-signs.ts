@@ -1,9 +1,9 @@
 /** Which signs are to be seen just now, so that the legend explains them and nothing else. */
-import type { LabView, MemberView } from '../../../src/simulation/lab/index.js';
-import { boxOf, entryIn, presentLeader } from '../log/box.js';
-import { hiddenWrites, type LogWindow } from '../log/window.js';
-import { isRunning } from './member-look.js';
-import { isAside, isResponse, type MessageShape, shapeOf } from './message-look.js';
+import type { LabView, MemberView } from '../../../src/simulation/lab/index.ts';
+import { boxOf, entryIn, presentLeader } from '../log/box.ts';
+import { hiddenWrites, type LogWindow } from '../log/window.ts';
+import { isRunning } from './member-look.ts';
+import { isAside, isResponse, type MessageShape, shapeOf } from './message-look.ts';
 
 export type Sign =
   | 'term'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isCut, linkCut } from './link-look.js';
+import { isCut, linkCut } from './link-look.ts';
 
 test('a cut has a direction', () => {
   const cuts = [{ from: 1, to: 2 }];

@@ -1,6 +1,6 @@
 /** The traffic that a link lets pass, and how that is shown. */
-import type { CutView } from '../../../src/simulation/lab/index.js';
-import { t } from '../i18n/index.js';
+import type { CutView } from '../../../src/simulation/lab/index.ts';
+import { t } from '../i18n/index.ts';
 
 /** `forward`: nothing passes from the first to the second. */
 export type LinkCut = 'none' | 'both' | 'forward' | 'backward';

@@ -1,5 +1,5 @@
 /** The signs of a member: what the engine knows of it, reduced to what the stage tells apart. */
-import type { MemberView } from '../../../src/simulation/lab/index.js';
+import type { MemberView } from '../../../src/simulation/lab/index.ts';
 
 export type ShownRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader' | 'learner';
 export type ShownState = 'up' | 'paused' | 'down' | 'absent';

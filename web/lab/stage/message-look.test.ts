@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LabRun, labScript, type MessageView } from '../../../src/simulation/lab/index.js';
-import { flightOf, isAside, isResponse, shapeOf } from './message-look.js';
+import { LabRun, labScript, type MessageView } from '../../../src/simulation/lab/index.ts';
+import { flightOf, isAside, isResponse, shapeOf } from './message-look.ts';
 
 const message = (lost: boolean): MessageView => ({
   id: 1,

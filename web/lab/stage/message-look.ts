@@ -1,8 +1,8 @@
 /** Which shape a message has on the stage and where it is on its way. */
-import type { LabView, MemberView, MessageView } from '../../../src/simulation/lab/index.js';
-import { type TextKey, t } from '../i18n/index.js';
-import { entryAt } from '../log/box.js';
-import { summaryOf } from '../log/columns.js';
+import type { LabView, MemberView, MessageView } from '../../../src/simulation/lab/index.ts';
+import { type TextKey, t } from '../i18n/index.ts';
+import { entryAt } from '../log/box.ts';
+import { summaryOf } from '../log/columns.ts';
 
 export type MessageShape = 'vote' | 'append' | 'heartbeat' | 'read' | 'snapshot' | 'request';
 

@@ -1,10 +1,10 @@
 /** Computes the current positions of the messages, and where their labels fit. */
-import type { LabView, MessageView } from '../../../src/simulation/lab/index.js';
-import { reducedMotion } from '../../kit/theme.js';
-import { sizeOfText } from './below-member.js';
-import { labelArea, type Surroundings } from './free-places.js';
-import { between, type Frame, lane, type Point, wholeRoom } from './geometry.js';
-import { flightOf, isAside, labelOf } from './message-look.js';
+import type { LabView, MessageView } from '../../../src/simulation/lab/index.ts';
+import { reducedMotion } from '../../kit/theme.ts';
+import { sizeOfText } from './below-member.ts';
+import { labelArea, type Surroundings } from './free-places.ts';
+import { between, type Frame, lane, type Point, wholeRoom } from './geometry.ts';
+import { flightOf, isAside, labelOf } from './message-look.ts';
 
 /** Messages keep to the right of their direction, so that requests and answers pass each other. */
 const ASIDE = 5;

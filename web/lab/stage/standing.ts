@@ -1,5 +1,5 @@
 /** Where each member stands: on one ring, or each group of a cut network on its own. */
-import { type Point, type Room, ringIn, type Size, wholeRoom } from './geometry.js';
+import { type Point, type Room, ringIn, type Size, wholeRoom } from './geometry.ts';
 
 export interface Standing {
   readonly points: ReadonlyMap<number, Point>;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { termClass, textureOf } from './term-style.js';
+import { termClass, textureOf } from './term-style.ts';
 
 test('neighbouring terms never look alike, nor do any two of 21 in a row', () => {
   for (let first = 1; first < 60; first++) {

@@ -1,10 +1,10 @@
 /** The last events up to the place shown, newest first, each with what the core said about its reasons. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, For, Show, untrack } from 'solid-js';
-import type { LabEvent, ViewableRun } from '../../../src/simulation/lab/index.js';
-import { language, t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { actionText, traceText } from './event-text.js';
+import type { LabEvent, ViewableRun } from '../../../src/simulation/lab/index.ts';
+import { language, t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { actionText, traceText } from './event-text.ts';
 
 const LISTED = 40;
 /** So far back is looked for events with a decision. */

@@ -1,9 +1,9 @@
 /** The three lanes themselves: what moves as one when time goes on. */
 import type { JSX } from '@solidjs/web';
 import { createMemo, For, Show } from 'solid-js';
-import { operationText } from '../inspector/operation-text.js';
-import type { Session } from '../session/session.js';
-import { termClass } from '../theme/term-style.js';
+import { operationText } from '../inspector/operation-text.ts';
+import type { Session } from '../session/session.ts';
+import { termClass } from '../theme/term-style.ts';
 import {
   axisTimes,
   laneTops,
@@ -17,7 +17,7 @@ import {
   type TrackGroup,
   trackPaths,
   type VisibleRange,
-} from './lane-paths.js';
+} from './lane-paths.ts';
 
 const GROUPS: readonly TrackGroup[] = ['heartbeat', 'append', 'vote', 'other', 'lost'];
 

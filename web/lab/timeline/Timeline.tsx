@@ -4,10 +4,10 @@
  */
 import type { JSX } from '@solidjs/web';
 import { createMemo, createSignal, onSettled } from 'solid-js';
-import { t } from '../i18n/index.js';
-import type { Session } from '../session/session.js';
-import { Lanes } from './Lanes.js';
-import { type LaneTops, laneTops } from './lane-paths.js';
+import { t } from '../i18n/index.ts';
+import type { Session } from '../session/session.ts';
+import { Lanes } from './Lanes.tsx';
+import { type LaneTops, laneTops } from './lane-paths.ts';
 
 const SPANS_MS: readonly number[] = [500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000];
 /** The present stands here, as a share of the window, while it moves on. */

@@ -1,6 +1,6 @@
 /** An event in the reader's language: what was done, and what the core decided and why. */
-import type { TraceLine, TraceValues } from '../../../src/simulation/lab/index.js';
-import { known, t } from '../i18n/index.js';
+import type { TraceLine, TraceValues } from '../../../src/simulation/lab/index.ts';
+import { known, t } from '../i18n/index.ts';
 
 /** Values that are words of the engine, and where their texts are. */
 const WORDS: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberSpan, MessageTrack, OperationView } from '../../../src/simulation/lab/index.js';
+import type { MemberSpan, MessageTrack, OperationView } from '../../../src/simulation/lab/index.ts';
 import {
   axisTimes,
   firstAtLeast,
@@ -10,7 +10,7 @@ import {
   spanBars,
   trackPaths,
   type VisibleRange,
-} from './lane-paths.js';
+} from './lane-paths.ts';
 
 const visibleRange: VisibleRange = { anchorMs: 1_000, fromMs: 1_000, toMs: 2_000, pixelsPerMs: 0.1 };
 

@@ -2,7 +2,7 @@
  * The three time lanes as path data and rectangles. Abscissas are relative to an anchor time, so that the drawing is
  * moved by a transform from frame to frame and rebuilt only when history has grown or the window left it.
  */
-import type { MemberSpan, MessageTrack, OperationView } from '../../../src/simulation/lab/index.js';
+import type { MemberSpan, MessageTrack, OperationView } from '../../../src/simulation/lab/index.ts';
 
 export const ROLE_ROW = 8;
 export const MESSAGE_ROW = 12;

@@ -1,6 +1,6 @@
 /** An audit log that only some members keep, or that loses lines. */
-import { type Facts, type MemberFacts, nameOf, responding } from '../facts.js';
-import type { Finding } from '../finding.js';
+import { type Facts, type MemberFacts, nameOf, responding } from '../facts.ts';
+import type { Finding } from '../finding.ts';
 
 const keepsLog = ({ metrics }: MemberFacts): boolean => metrics?.sum('quoin_audit_lines_total') !== undefined;
 

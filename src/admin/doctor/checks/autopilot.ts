@@ -1,11 +1,11 @@
 /** Compares the cluster with what its members' settings ask for. */
 
-import { canonicalUrl } from '../../../base/stdx/index.js';
-import { type Voice, voicesOf } from '../conditions.js';
-import { type Facts, votersOf } from '../facts.js';
-import type { Finding } from '../finding.js';
-import { groupsOf } from '../groups.js';
-import { isSplit } from './incarnations.js';
+import { canonicalUrl } from '../../../base/stdx/index.ts';
+import { type Voice, voicesOf } from '../conditions.ts';
+import { type Facts, votersOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { groupsOf } from '../groups.ts';
+import { isSplit } from './incarnations.ts';
 
 export function checkAutopilot(facts: Facts): Finding[] {
   const voices = voicesOf(facts);

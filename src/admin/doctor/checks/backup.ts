@@ -1,7 +1,7 @@
 /** A continuous backup that cannot be restored, has fallen behind, fails, is damaged or is shared. A cluster without one is not reported. */
-import { timeText } from '../../../base/platform/index.js';
-import { type Facts, type MemberFacts, nameOf } from '../facts.js';
-import type { Finding } from '../finding.js';
+import { timeText } from '../../../base/platform/index.ts';
+import { type Facts, type MemberFacts, nameOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
 
 /** It takes only seconds for another member to take over the uploads and retry a few times. */
 const LAG_SECONDS_MAX = 60;

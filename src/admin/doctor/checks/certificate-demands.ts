@@ -1,7 +1,7 @@
 /** Members that are told to require certificates on a side where no URL has TLS. etcd and Quoin 0.10 start all the same. */
-import { type Facts, type MemberFacts, nameOf } from '../facts.js';
-import type { Finding } from '../finding.js';
-import { settingOf } from './settings.js';
+import { type Facts, type MemberFacts, nameOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { settingOf } from './settings.ts';
 
 interface Side {
   readonly name: 'client' | 'peer';

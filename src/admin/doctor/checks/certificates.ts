@@ -1,6 +1,6 @@
 /** Certificates that have expired, or will soon. */
-import { type CertificateFacts, type Facts, type MemberFacts, nameOf } from '../facts.js';
-import type { Finding } from '../finding.js';
+import { type CertificateFacts, type Facts, type MemberFacts, nameOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
 
 const DAY_MS = 86_400_000;
 const LEFT_MS_MIN = 30 * DAY_MS;

@@ -1,6 +1,6 @@
 /** Reports clock skew between members. */
-import { type Facts, nameOf } from '../facts.js';
-import type { Finding } from '../finding.js';
+import { type Facts, nameOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
 
 /** Members report only whole seconds. */
 const APART_MS_MAX = 2000;

@@ -1,7 +1,7 @@
 /** Endpoints of different clusters in one list. */
-import { shellWord } from '../../../base/stdx/index.js';
-import type { Facts } from '../facts.js';
-import type { Finding } from '../finding.js';
+import { shellWord } from '../../../base/stdx/index.ts';
+import type { Facts } from '../facts.ts';
+import type { Finding } from '../finding.ts';
 
 export function checkClusters({ endpoints }: Facts): Finding[] {
   const clusters = new Map<string, string[]>();

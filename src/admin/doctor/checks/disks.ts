@@ -1,7 +1,7 @@
 /** Disks that are nearly full, or too slow for a log that every write waits for. */
-import { bytesText } from '../../../base/platform/index.js';
-import { type Facts, type MemberFacts, nameOf } from '../facts.js';
-import type { Finding } from '../finding.js';
+import { bytesText } from '../../../base/platform/index.ts';
+import { type Facts, type MemberFacts, nameOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
 
 /** Fewer samples since the start are meaningless, because the first ones are always slow. */
 const COUNT_MIN = 100;

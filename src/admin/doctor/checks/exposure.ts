@@ -1,7 +1,7 @@
 /** Clusters that are open to every client, or whose clients could pass as members. */
-import { type Facts, nameOf } from '../facts.js';
-import type { Finding } from '../finding.js';
-import { isPublic } from '../hosts.js';
+import { type Facts, nameOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { isPublic } from '../hosts.ts';
 
 /** etcd does not report whom its peer port trusts. */
 export function checkPeerTrust({ members }: Facts): Finding[] {

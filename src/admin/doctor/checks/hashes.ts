@@ -1,8 +1,8 @@
 /** Members whose keys differ at the same revision, and the alarm CORRUPT. */
-import { replacement, saveSnapshot, throughSoundMembers } from '../commands.js';
-import { alarmed, conditionOf, type Facts, isQuoin, type MemberFacts, nameOf, quorumOf } from '../facts.js';
-import type { Finding } from '../finding.js';
-import { groupsOf } from '../groups.js';
+import { replacement, saveSnapshot, throughSoundMembers } from '../commands.ts';
+import { alarmed, conditionOf, type Facts, isQuoin, type MemberFacts, nameOf, quorumOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { groupsOf } from '../groups.ts';
 
 type Advice = Pick<Finding, 'remedy' | 'commands' | 'variant'>;
 

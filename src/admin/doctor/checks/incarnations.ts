@@ -2,11 +2,11 @@
  * Finds processes that look like one cluster but are not: different incarnations of a cluster, different clusters in
  * one list of desired members, and two processes that act as the same member.
  */
-import { shellWord } from '../../../base/stdx/index.js';
-import { type Voice, voicesOf } from '../conditions.js';
-import type { Facts } from '../facts.js';
-import type { Finding } from '../finding.js';
-import { groupsOf } from '../groups.js';
+import { shellWord } from '../../../base/stdx/index.ts';
+import { type Voice, voicesOf } from '../conditions.ts';
+import type { Facts } from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { groupsOf } from '../groups.ts';
 
 export function checkIncarnations(facts: Facts): Finding[] {
   const voices = voicesOf(facts);

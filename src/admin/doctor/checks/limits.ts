@@ -1,6 +1,6 @@
 /** Resources that a member's process is about to run out of. */
-import { type Facts, nameOf } from '../facts.js';
-import type { Finding } from '../finding.js';
+import { type Facts, nameOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
 
 const DESCRIPTORS_PART_MAX = 0.8;
 

@@ -1,7 +1,7 @@
 /** Broken links, which a detour hides from the clients. */
-import { detoursOf, isIndispensableRelay } from '../detours.js';
-import { type Facts, nameOf } from '../facts.js';
-import type { Finding } from '../finding.js';
+import { detoursOf, isIndispensableRelay } from '../detours.ts';
+import { type Facts, nameOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
 
 export function checkLinks(facts: Facts): Finding[] {
   const detours = detoursOf(facts);

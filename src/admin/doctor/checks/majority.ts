@@ -2,8 +2,8 @@
  * What to say when no majority responds. `--force-new-cluster` splits a cluster that still serves elsewhere, so it is
  * named only if a survivor has no leader and the members that are known to be down cost the majority by themselves.
  */
-import { shellWord } from '../../../base/stdx/index.js';
-import { isKnownDown, isVacant, mayBeCutOff } from '../evidence.js';
+import { shellWord } from '../../../base/stdx/index.ts';
+import { isKnownDown, isVacant, mayBeCutOff } from '../evidence.ts';
 import {
   type EndpointFacts,
   type Facts,
@@ -13,9 +13,9 @@ import {
   quorumOf,
   responding,
   votersOf,
-} from '../facts.js';
-import type { Finding } from '../finding.js';
-import { preferredUrl } from '../hosts.js';
+} from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { preferredUrl } from '../hosts.ts';
 
 type Advice = Pick<Finding, 'variant' | 'reason' | 'remedy'>;
 

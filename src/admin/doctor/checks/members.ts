@@ -1,8 +1,8 @@
 /** Reports members that were never started, do not respond, or advertise wrong URLs. */
-import { shellWord } from '../../../base/stdx/index.js';
-import { addition, replacement, throughSoundMembers } from '../commands.js';
-import { isKnownDown, mayBeCutOff } from '../evidence.js';
-import type { EndpointFacts, Facts, MemberFacts } from '../facts.js';
+import { shellWord } from '../../../base/stdx/index.ts';
+import { addition, replacement, throughSoundMembers } from '../commands.ts';
+import { isKnownDown, mayBeCutOff } from '../evidence.ts';
+import type { EndpointFacts, Facts, MemberFacts } from '../facts.ts';
 import {
   conditionOf,
   hasQuorum,
@@ -12,11 +12,11 @@ import {
   isSkipped,
   leaderOf,
   nameOf,
-} from '../facts.js';
-import type { Finding } from '../finding.js';
-import { addressKey, hostOf, isLoopback } from '../hosts.js';
-import { damagedMembers } from './hashes.js';
-import { notServing } from './recoveries.js';
+} from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { addressKey, hostOf, isLoopback } from '../hosts.ts';
+import { damagedMembers } from './hashes.ts';
+import { notServing } from './recoveries.ts';
 
 export function checkMembers(facts: Facts): Finding[] {
   const inside = facts.members.filter((member) => hasInternalName(facts, member));

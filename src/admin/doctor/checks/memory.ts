@@ -1,7 +1,7 @@
 /** Members whose data is about to outgrow their memory, or has, and those whose process stays near its limit. */
-import { compaction } from '../commands.js';
-import { type Facts, type MemberFacts, nameOf, responding } from '../facts.js';
-import type { Finding } from '../finding.js';
+import { compaction } from '../commands.ts';
+import { type Facts, type MemberFacts, nameOf, responding } from '../facts.ts';
+import type { Finding } from '../finding.ts';
 
 const MIB = 2 ** 20;
 /** Members log a warning from the same share on. */

@@ -1,6 +1,6 @@
 /** A leader that is not the voter with the highest priority. */
-import { type Facts, leaderOf, nameOf, priorityOf, votersOf } from '../facts.js';
-import type { Finding } from '../finding.js';
+import { type Facts, leaderOf, nameOf, priorityOf, votersOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
 
 const WAIT = 'Nothing needs to be done.';
 const RECOVERS = 'The leadership moves automatically once that is fixed.';

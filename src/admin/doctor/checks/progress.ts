@@ -1,9 +1,9 @@
 /** Members that are behind the leader's log, and learners that could vote by now. */
-import { throughSoundMembers } from '../commands.js';
-import { type Facts, type MemberFacts, nameOf } from '../facts.js';
-import type { Finding } from '../finding.js';
-import { isBackupLearner } from './backup.js';
-import { damagedMembers } from './hashes.js';
+import { throughSoundMembers } from '../commands.ts';
+import { type Facts, type MemberFacts, nameOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { isBackupLearner } from './backup.ts';
+import { damagedMembers } from './hashes.ts';
 
 /** How many entries a member may lag behind the leader's recent commit index. The limit allows for bursts. */
 export const LAG_ENTRIES_MAX = 1000;

@@ -1,11 +1,11 @@
 /** Checks the quorum, the leader, and how many more failures the cluster can tolerate. */
-import { saveSnapshot, throughSoundMembers } from '../commands.js';
-import { rejectionOf } from '../evidence.js';
-import { type Facts, isAlive, leaderOf, nameOf, quorumOf, votersOf } from '../facts.js';
-import type { Finding } from '../finding.js';
-import { hasAutopilot, wantsMoreVoters } from './autopilot.js';
-import { damagedMembers } from './hashes.js';
-import { withoutLogin, withoutMajority } from './majority.js';
+import { saveSnapshot, throughSoundMembers } from '../commands.ts';
+import { rejectionOf } from '../evidence.ts';
+import { type Facts, isAlive, leaderOf, nameOf, quorumOf, votersOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { hasAutopilot, wantsMoreVoters } from './autopilot.ts';
+import { damagedMembers } from './hashes.ts';
+import { withoutLogin, withoutMajority } from './majority.ts';
 
 export function checkQuorum(facts: Facts): Finding[] {
   const voters = votersOf(facts);

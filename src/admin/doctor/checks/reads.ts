@@ -8,10 +8,10 @@ import {
   type MemberFacts,
   muteEndpointOf,
   nameOf,
-} from '../facts.js';
-import type { Finding } from '../finding.js';
-import { isDiskStalled } from './disks.js';
-import { isSplit } from './incarnations.js';
+} from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { isDiskStalled } from './disks.ts';
+import { isSplit } from './incarnations.ts';
 
 /** A read takes two round trips between the members, which is less than this even between continents. */
 export const SLOW_READ_MS = 1000;

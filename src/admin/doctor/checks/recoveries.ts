@@ -2,12 +2,12 @@
  * Members that wait or repair, automatic actions that repeat, and the preserved data directories that they leave
  * behind.
  */
-import { bytesText } from '../../../base/platform/index.js';
-import type { MemberCondition } from '../../../rpc/wire/index.js';
-import { type Voice, voicesOf } from '../conditions.js';
-import { conditionOf, type Facts, type MemberFacts, nameOf } from '../facts.js';
-import type { Finding } from '../finding.js';
-import { groupsOf } from '../groups.js';
+import { bytesText } from '../../../base/platform/index.ts';
+import type { MemberCondition } from '../../../rpc/wire/index.ts';
+import { type Voice, voicesOf } from '../conditions.ts';
+import { conditionOf, type Facts, type MemberFacts, nameOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { groupsOf } from '../groups.ts';
 
 const HOUR_MS = 3_600_000;
 /** One fault can take two steps, such as a repair and then a new ID. */

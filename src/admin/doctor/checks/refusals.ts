@@ -1,7 +1,7 @@
 /** Requests and connections that members have refused for overload. */
-import { REFUSAL_REASONS } from '../../../base/platform/index.js';
-import { type Facts, type MemberFacts, nameOf } from '../facts.js';
-import type { Finding } from '../finding.js';
+import { REFUSAL_REASONS } from '../../../base/platform/index.ts';
+import { type Facts, type MemberFacts, nameOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
 
 const WARNING_SECONDS = 5 * 60;
 const NOTE_SECONDS = 24 * 3600;

@@ -1,9 +1,9 @@
 /** Settings that differ where members should be alike, or do not fit the network. */
-import { parseDuration } from '../../../base/flags/index.js';
-import { bytesText } from '../../../base/platform/index.js';
-import { type Facts, type MemberFacts, nameOf } from '../facts.js';
-import type { Finding } from '../finding.js';
-import { quotaOf } from '../quota.js';
+import { parseDuration } from '../../../base/flags/index.ts';
+import { bytesText } from '../../../base/platform/index.ts';
+import { type Facts, type MemberFacts, nameOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { quotaOf } from '../quota.ts';
 
 /** Flags that the members should share, with their defaults. */
 const SHARED: Readonly<Record<string, string>> = {

@@ -1,9 +1,9 @@
 /** The alarm NOSPACE, databases near their quota, their memory or the end of their disk, and space that could be freed. */
-import { bytesText, diskReserveFor } from '../../../base/platform/index.js';
-import { defragmentation, throughSoundMembers } from '../commands.js';
-import { mayOverfillEtcd, quotaForEtcd } from '../etcd-quota.js';
-import { alarmed, type Facts, isQuoin, type MemberFacts, nameOf, responding, uptimeOf } from '../facts.js';
-import type { Finding } from '../finding.js';
+import { bytesText, diskReserveFor } from '../../../base/platform/index.ts';
+import { defragmentation, throughSoundMembers } from '../commands.ts';
+import { mayOverfillEtcd, quotaForEtcd } from '../etcd-quota.ts';
+import { alarmed, type Facts, isQuoin, type MemberFacts, nameOf, responding, uptimeOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
 import {
   AUTO_COMPACTION_ADVICE,
   compactionNote,
@@ -14,9 +14,9 @@ import {
   quotaOf,
   relief,
   usefulCompaction,
-} from '../quota.js';
-import { isDataInDoubt } from './hashes.js';
-import { memoryAdvice, nearMemoryLimit, shortOfMemory } from './memory.js';
+} from '../quota.ts';
+import { isDataInDoubt } from './hashes.ts';
+import { memoryAdvice, nearMemoryLimit, shortOfMemory } from './memory.ts';
 
 /** Old revisions that nothing compacts are reported from this part of the quota on. */
 const HISTORY_PART_MIN = 0.25;

@@ -1,7 +1,7 @@
 /** Leaders that change often, and members that come and go. */
-import { type Facts, nameOf, uptimeOf } from '../facts.js';
-import type { Finding } from '../finding.js';
-import { keepsRecovering } from './recoveries.js';
+import { type Facts, nameOf, uptimeOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { keepsRecovering } from './recoveries.ts';
 
 const HOUR_SECONDS = 3600;
 /** A start, an upgrade and one incident are not a pattern. */

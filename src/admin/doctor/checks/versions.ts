@@ -1,7 +1,7 @@
 /** Members of different versions or releases. */
-import { type Facts, type MemberFacts, nameOf, releaseOf } from '../facts.js';
-import type { Finding } from '../finding.js';
-import { isBackupLearner } from './backup.js';
+import { type Facts, type MemberFacts, nameOf, releaseOf } from '../facts.ts';
+import type { Finding } from '../finding.ts';
+import { isBackupLearner } from './backup.ts';
 
 /** Undefined unless the members differ. One whose value is unknown is left out. */
 function differences(

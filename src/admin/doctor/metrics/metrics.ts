@@ -1,5 +1,5 @@
 /** A member's counters, read from the text of its `/metrics`. */
-import { Histogram } from './histogram.js';
+import { Histogram } from './histogram.ts';
 
 const SAMPLE = /^([a-zA-Z_:][\w:]*)(?:\{(.*)\})? (\S+)/;
 const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/g;

@@ -1,8 +1,8 @@
 /** Upkeep of the cluster. What concerns one member goes to the endpoint in `options`, else to any. */
-import { AlarmAction, AlarmType, type HashKVResponse, type StatusResponse } from '../../../rpc/wire/index.js';
-import type { CallOptions } from '../engine/call-options.js';
-import { serializable } from '../json.js';
-import type { Rpcs } from '../rpc/rpc.js';
+import { AlarmAction, AlarmType, type HashKVResponse, type StatusResponse } from '../../../rpc/wire/index.ts';
+import type { CallOptions } from '../engine/call-options.ts';
+import { serializable } from '../json.ts';
+import type { Rpcs } from '../rpc/rpc.ts';
 
 export interface Alarm {
   readonly memberId: bigint;

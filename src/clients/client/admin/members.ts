@@ -1,12 +1,12 @@
 /** The members of the cluster. */
-import { Status } from '../../../base/stdx/index.js';
-import type { Member } from '../../../rpc/wire/index.js';
-import { OptionRules, type Warn } from '../checks/options.js';
-import { BOOLEAN, checkValue, ID } from '../checks/values.js';
-import { CALL_RULES, type CallOptions } from '../engine/call-options.js';
-import { EtcdError } from '../errors.js';
-import { serializable } from '../json.js';
-import type { Rpcs } from '../rpc/rpc.js';
+import { Status } from '../../../base/stdx/index.ts';
+import type { Member } from '../../../rpc/wire/index.ts';
+import { OptionRules, type Warn } from '../checks/options.ts';
+import { BOOLEAN, checkValue, ID } from '../checks/values.ts';
+import { CALL_RULES, type CallOptions } from '../engine/call-options.ts';
+import { EtcdError } from '../errors.ts';
+import { serializable } from '../json.ts';
+import type { Rpcs } from '../rpc/rpc.ts';
 
 const ADD_OPTIONS = new OptionRules({ ...CALL_RULES, isLearner: BOOLEAN }, [
   'isLearner',

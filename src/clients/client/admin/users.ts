@@ -1,10 +1,10 @@
 /** Users, roles, and whether the cluster asks for them. */
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { type Permission, PermissionType } from '../../../rpc/wire/index.js';
-import type { CallOptions } from '../engine/call-options.js';
-import { invalidArgument } from '../errors.js';
-import { ALL_FOLLOWING, decodeKey, encodeKey, type Key, type KeyRange, rangeOfPrefix } from '../keys/key.js';
-import type { Rpcs } from '../rpc/rpc.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { type Permission, PermissionType } from '../../../rpc/wire/index.ts';
+import type { CallOptions } from '../engine/call-options.ts';
+import { invalidArgument } from '../errors.ts';
+import { ALL_FOLLOWING, decodeKey, encodeKey, type Key, type KeyRange, rangeOfPrefix } from '../keys/key.ts';
+import type { Rpcs } from '../rpc/rpc.ts';
 
 /** The users of the cluster. */
 export class Users {

@@ -1,7 +1,7 @@
 /** Checks of the requests that programs give to `client.rpc`. The encoder would skip a field that it does not know. */
-import { Kind, type MessageCodec, type MessageField, type MessageType } from '../../../rpc/wire/index.js';
-import { EXPIRES, GUARDS, OptionRules, SELECTS_KEYS, SELECTS_REVISION, type Warn } from './options.js';
-import { ANYTHING, ID, isBytes, OBJECT, rule, STRING, type ValueRule } from './values.js';
+import { Kind, type MessageCodec, type MessageField, type MessageType } from '../../../rpc/wire/index.ts';
+import { EXPIRES, GUARDS, OptionRules, SELECTS_KEYS, SELECTS_REVISION, type Warn } from './options.ts';
+import { ANYTHING, ID, isBytes, OBJECT, rule, STRING, type ValueRule } from './values.ts';
 
 const BYTES = rule('a Uint8Array', isBytes);
 const INTEGER = rule('a whole number', Number.isInteger);

@@ -2,8 +2,8 @@
  * Checks of option names. Ignoring an option that selects keys, guards a write or chooses a cluster would make a call do more
  * than was asked, so such a name is refused unless the call supports it. Any other unknown name only causes a warning.
  */
-import { invalidArgument } from '../errors.js';
-import { checkValue, describe, isBytes, isObject, type ValueRule } from './values.js';
+import { invalidArgument } from '../errors.ts';
+import { checkValue, describe, isBytes, isObject, type ValueRule } from './values.ts';
 
 const namesOf = (text: string): readonly string[] => text.split(/\s+/);
 

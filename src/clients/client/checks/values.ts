@@ -1,5 +1,5 @@
 /** Checks of arguments, for callers without types. */
-import { invalidArgument } from '../errors.js';
+import { invalidArgument } from '../errors.ts';
 
 export interface ValueRule {
   /** Completes the sentence "NAME must be ...". */

@@ -1,10 +1,10 @@
 /** The engine as the calls that it makes see it. */
-import type { EtcdError } from '../errors.js';
-import type { CallOptions, MethodTraits } from './call-options.js';
-import type { Link } from './link.js';
-import type { Links } from './links.js';
-import type { Login } from './login.js';
-import type { ClientPorts, TimeLimit } from './ports.js';
+import type { EtcdError } from '../errors.ts';
+import type { CallOptions, MethodTraits } from './call-options.ts';
+import type { Link } from './link.ts';
+import type { Links } from './links.ts';
+import type { Login } from './login.ts';
+import type { ClientPorts, TimeLimit } from './ports.ts';
 
 export interface CallHost {
   readonly ports: ClientPorts;

@@ -1,7 +1,7 @@
 /** Options of every request. */
-import type { Metadata } from '../../../rpc/transport/index.js';
-import { OptionRules } from '../checks/options.js';
-import { BOOLEAN, isObject, MILLISECONDS, rule, SIGNAL, STRING } from '../checks/values.js';
+import type { Metadata } from '../../../rpc/transport/index.ts';
+import { OptionRules } from '../checks/options.ts';
+import { BOOLEAN, isObject, MILLISECONDS, rule, SIGNAL, STRING } from '../checks/values.ts';
 
 /** The options that every request takes. */
 export interface CallOptions {

@@ -1,13 +1,13 @@
 /** The limits of an operation that consists of several requests and waits. */
-import type { Timer } from '../../../base/platform/index.js';
-import { Status } from '../../../base/stdx/index.js';
-import { onAbort, unlessAborted } from '../abort.js';
-import { CancelledError, EtcdError, hasReason, isTransient, withCallerStack } from '../errors.js';
-import { RETRY_MS_MIN } from '../limits.js';
-import type { CallOptions } from './call-options.js';
-import type { Engine } from './engine.js';
-import { outlastsRequest, waitForLink, waitsLonger } from './link-wait.js';
-import { retry, sleep } from './timers.js';
+import type { Timer } from '../../../base/platform/index.ts';
+import { Status } from '../../../base/stdx/index.ts';
+import { onAbort, unlessAborted } from '../abort.ts';
+import { CancelledError, EtcdError, hasReason, isTransient, withCallerStack } from '../errors.ts';
+import { RETRY_MS_MIN } from '../limits.ts';
+import type { CallOptions } from './call-options.ts';
+import type { Engine } from './engine.ts';
+import { outlastsRequest, waitForLink, waitsLonger } from './link-wait.ts';
+import { retry, sleep } from './timers.ts';
 
 /** Its signal is aborted, with the error to throw, when the caller's signal is, the time is up, or the client is closed. */
 export class Deadline {

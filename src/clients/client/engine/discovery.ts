@@ -1,7 +1,7 @@
 /** Endpoints that are looked up: when the first request needs them, and again when none of them can be reached. */
-import type { Clock } from '../../../base/platform/index.js';
-import { DISCOVERY_PAUSE_MS } from '../limits.js';
-import type { Links } from './links.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { DISCOVERY_PAUSE_MS } from '../limits.ts';
+import type { Links } from './links.ts';
 
 /** Rejects, or gives none, if nothing is known. */
 export type FindEndpoints = () => Promise<readonly string[]>;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mayFollow, parseEndpoint } from './endpoint.js';
+import { mayFollow, parseEndpoint } from './endpoint.ts';
 
 test('an endpoint without a host is this machine', () => {
   assert.equal(parseEndpoint(':2379').name, '127.0.0.1:2379');

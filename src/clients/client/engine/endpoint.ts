@@ -1,7 +1,7 @@
 /** Where servers are: `host:port`, `http://...`, `https://...`, `unix:///path`, `unixs:///path`. */
-import { hasCredentials } from '../../../base/stdx/index.js';
-import { checkValue, STRING } from '../checks/values.js';
-import { invalidArgument } from '../errors.js';
+import { hasCredentials } from '../../../base/stdx/index.ts';
+import { checkValue, STRING } from '../checks/values.ts';
+import { invalidArgument } from '../errors.ts';
 
 export const PORT_DEFAULT = 2379;
 

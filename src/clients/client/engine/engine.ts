@@ -1,18 +1,18 @@
 /** Sends requests and opens streams to a cluster. Two methods hide connections, authentication, deadlines and retries. */
-import { Status, withoutPasswords } from '../../../base/stdx/index.js';
-import { AuthenticateRequest, AuthenticateResponse } from '../../../rpc/wire/index.js';
-import { EtcdError, invalidArgument } from '../errors.js';
-import { CALL_TIMEOUT_MS } from '../limits.js';
-import type { CallHost } from './call-host.js';
-import { type CallOptions, hasTimeLimit, type MethodTraits } from './call-options.js';
-import { Discovery, type FindEndpoints } from './discovery.js';
-import { type Endpoint, parseEndpoint, parseEndpoints } from './endpoint.js';
-import type { Link, LinkOptions } from './link.js';
-import { Links } from './links.js';
-import { AUTHENTICATE_PATH, Login, type User } from './login.js';
-import type { ClientPorts, TimeLimit } from './ports.js';
-import { StreamCall, type StreamHandlers } from './stream-call.js';
-import { type Decode, UnaryCall } from './unary-call.js';
+import { Status, withoutPasswords } from '../../../base/stdx/index.ts';
+import { AuthenticateRequest, AuthenticateResponse } from '../../../rpc/wire/index.ts';
+import { EtcdError, invalidArgument } from '../errors.ts';
+import { CALL_TIMEOUT_MS } from '../limits.ts';
+import type { CallHost } from './call-host.ts';
+import { type CallOptions, hasTimeLimit, type MethodTraits } from './call-options.ts';
+import { Discovery, type FindEndpoints } from './discovery.ts';
+import { type Endpoint, parseEndpoint, parseEndpoints } from './endpoint.ts';
+import type { Link, LinkOptions } from './link.ts';
+import { Links } from './links.ts';
+import { AUTHENTICATE_PATH, Login, type User } from './login.ts';
+import type { ClientPorts, TimeLimit } from './ports.ts';
+import { StreamCall, type StreamHandlers } from './stream-call.ts';
+import { type Decode, UnaryCall } from './unary-call.ts';
 
 export interface EngineOptions extends LinkOptions {
   /** `host:port`, `http://...`, `https://...` or `unix:///...`; or a function that finds them. */

@@ -1,6 +1,6 @@
 /** The meaning of a failed attempt: whether the request may be made again, and whether it may have been done. */
-import { Status } from '../../../base/stdx/index.js';
-import type { ErrorReason } from '../reasons.js';
+import { Status } from '../../../base/stdx/index.ts';
+import type { ErrorReason } from '../reasons.ts';
 
 export type NextStep = 'retry' | 'log-in' | 'give-up';
 

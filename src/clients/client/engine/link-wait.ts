@@ -1,11 +1,11 @@
 /** A call's wait for a connection. */
-import type { Timer } from '../../../base/platform/index.js';
-import { deadlineExceeded, type EtcdError, hasReason, isTransient } from '../errors.js';
-import type { CallHost } from './call-host.js';
-import { type CallOptions, hasTimeLimit } from './call-options.js';
-import type { Link } from './link.js';
-import type { TimeLimit } from './ports.js';
-import { setPatientTimer } from './timers.js';
+import type { Timer } from '../../../base/platform/index.ts';
+import { deadlineExceeded, type EtcdError, hasReason, isTransient } from '../errors.ts';
+import type { CallHost } from './call-host.ts';
+import { type CallOptions, hasTimeLimit } from './call-options.ts';
+import type { Link } from './link.ts';
+import type { TimeLimit } from './ports.ts';
+import { setPatientTimer } from './timers.ts';
 
 /**
  * Calls `done` when `link` (or any link, if it is undefined) is connected or the client is closed, and with an error

@@ -1,7 +1,7 @@
 /** The connection to one endpoint: made when it is needed, and again after it was lost. */
-import type { ByteStream, Clock, Timer } from '../../../base/platform/index.js';
-import { ClientConnection, type FlushQueue } from '../../../rpc/transport/index.js';
-import { onAbort, unlessAborted } from '../abort.js';
+import type { ByteStream, Clock, Timer } from '../../../base/platform/index.ts';
+import { ClientConnection, type FlushQueue } from '../../../rpc/transport/index.ts';
+import { onAbort, unlessAborted } from '../abort.ts';
 import {
   DIAL_TIMEOUT_MS,
   MISCONFIGURED_REDIAL_MS_MAX,
@@ -9,10 +9,10 @@ import {
   PING_TIMEOUT_MS,
   REDIAL_MS_MAX,
   REDIAL_MS_MIN,
-} from '../limits.js';
-import type { Endpoint } from './endpoint.js';
-import { type ClientPorts, MisconfiguredError } from './ports.js';
-import { setPatientTimer } from './timers.js';
+} from '../limits.ts';
+import type { Endpoint } from './endpoint.ts';
+import { type ClientPorts, MisconfiguredError } from './ports.ts';
+import { setPatientTimer } from './timers.ts';
 
 export interface LinkOptions {
   /** The time limit for each attempt to connect. Default: 3 seconds. 0 means no limit. */

@@ -2,12 +2,12 @@
  * The endpoints of a cluster. Calls go to those that are connected, in turn; a member that has no leader is left alone
  * for a while. A call for which none is connected waits.
  */
-import type { Timer } from '../../../base/platform/index.js';
-import { FlushQueue } from '../../../rpc/transport/index.js';
-import { LEADERLESS_REST_MS } from '../limits.js';
-import type { Endpoint } from './endpoint.js';
-import { Link, type LinkOptions } from './link.js';
-import type { ClientPorts } from './ports.js';
+import type { Timer } from '../../../base/platform/index.ts';
+import { FlushQueue } from '../../../rpc/transport/index.ts';
+import { LEADERLESS_REST_MS } from '../limits.ts';
+import type { Endpoint } from './endpoint.ts';
+import { Link, type LinkOptions } from './link.ts';
+import type { ClientPorts } from './ports.ts';
 
 /** Asked again whenever an endpoint's state changes; true when it need not be asked any more. */
 export type LinkWaiter = () => boolean;

@@ -2,9 +2,9 @@
  * The token of a user. It is fetched for the first request that needs it, and again when a server no longer takes it:
  * only the server knows when that is.
  */
-import type { Metadata } from '../../../rpc/transport/index.js';
-import { EtcdError } from '../errors.js';
-import { type CallOptions, pairsOf } from './call-options.js';
+import type { Metadata } from '../../../rpc/transport/index.ts';
+import { EtcdError } from '../errors.ts';
+import { type CallOptions, pairsOf } from './call-options.ts';
 
 /** The credentials of a user. */
 export interface User {

@@ -1,10 +1,10 @@
 /** Endpoints that follow the cluster's member list. */
-import type { Member } from '../../../rpc/wire/index.js';
-import { CALL_TIMEOUT_MS } from '../limits.js';
-import type { CallOptions } from './call-options.js';
-import { type Endpoint, mayFollow, parseEndpoint } from './endpoint.js';
-import type { Engine } from './engine.js';
-import { sleep } from './timers.js';
+import type { Member } from '../../../rpc/wire/index.ts';
+import { CALL_TIMEOUT_MS } from '../limits.ts';
+import type { CallOptions } from './call-options.ts';
+import { type Endpoint, mayFollow, parseEndpoint } from './endpoint.ts';
+import type { Engine } from './engine.ts';
+import { sleep } from './timers.ts';
 
 export type ListMembers = (options: CallOptions) => Promise<readonly Member[]>;
 

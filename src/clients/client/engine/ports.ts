@@ -1,7 +1,7 @@
 /** The client's ports: its platform. */
-import type { ByteStream, Clock, Random } from '../../../base/platform/index.js';
-import type { ClientConnection, Metadata } from '../../../rpc/transport/index.js';
-import type { Endpoint } from './endpoint.js';
+import type { ByteStream, Clock, Random } from '../../../base/platform/index.ts';
+import type { ClientConnection, Metadata } from '../../../rpc/transport/index.ts';
+import type { Endpoint } from './endpoint.ts';
 
 /** What can end a wait for a connection: the call's own `timeoutMs`, the client's, or `offlineMs`. */
 export type TimeLimit = 'call' | 'client' | 'offline';

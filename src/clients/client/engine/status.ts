@@ -1,10 +1,10 @@
 /** The state of a client's connections as a whole. */
-import { onAbort } from '../abort.js';
-import { Emitter } from '../emitter.js';
-import type { CallOptions } from './call-options.js';
-import { Deadline } from './deadline.js';
-import type { Engine } from './engine.js';
-import { waitForLink } from './link-wait.js';
+import { onAbort } from '../abort.ts';
+import { Emitter } from '../emitter.ts';
+import type { CallOptions } from './call-options.ts';
+import { Deadline } from './deadline.ts';
+import type { Engine } from './engine.ts';
+import { waitForLink } from './link-wait.ts';
 
 /**
  * - `idle`: the client has not needed a connection yet.

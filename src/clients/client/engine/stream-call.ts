@@ -2,18 +2,18 @@
  * One stream to a member. Until the first response has come, a stream that fails for no fault of the request is opened
  * again, elsewhere, with what was sent; after that its owner must know how to go on.
  */
-import type { Timer } from '../../../base/platform/index.js';
-import { type ClientStream, Status } from '../../../rpc/transport/index.js';
-import { onAbort } from '../abort.js';
-import { CancelledError, EtcdError } from '../errors.js';
-import { reasonOf } from '../reasons.js';
-import type { CallHost } from './call-host.js';
-import type { CallOptions, MethodTraits } from './call-options.js';
-import { isMemberUnfit, nextStep } from './fate.js';
-import type { Link } from './link.js';
-import { loginTimeout, outlastsRequest, waitForLink, waitsLonger } from './link-wait.js';
-import type { CallTrace } from './ports.js';
-import { backOffMs, pauseUnlessClosed } from './timers.js';
+import type { Timer } from '../../../base/platform/index.ts';
+import { type ClientStream, Status } from '../../../rpc/transport/index.ts';
+import { onAbort } from '../abort.ts';
+import { CancelledError, EtcdError } from '../errors.ts';
+import { reasonOf } from '../reasons.ts';
+import type { CallHost } from './call-host.ts';
+import type { CallOptions, MethodTraits } from './call-options.ts';
+import { isMemberUnfit, nextStep } from './fate.ts';
+import type { Link } from './link.ts';
+import { loginTimeout, outlastsRequest, waitForLink, waitsLonger } from './link-wait.ts';
+import type { CallTrace } from './ports.ts';
+import { backOffMs, pauseUnlessClosed } from './timers.ts';
 
 export interface StreamHandlers {
   /** The bytes may be kept. */

@@ -1,9 +1,9 @@
 /** Timers and retries. */
-import type { Clock, Timer } from '../../../base/platform/index.js';
-import { onAbort } from '../abort.js';
-import { isTransient } from '../errors.js';
-import { RETRY_MS_MAX, RETRY_MS_MIN } from '../limits.js';
-import type { ClientPorts } from './ports.js';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
+import { onAbort } from '../abort.ts';
+import { isTransient } from '../errors.ts';
+import { RETRY_MS_MAX, RETRY_MS_MIN } from '../limits.ts';
+import type { ClientPorts } from './ports.ts';
 
 const STEPS = 8;
 

@@ -1,17 +1,17 @@
 /** One request and its response, over as many attempts as it takes and may take. */
-import type { Timer } from '../../../base/platform/index.js';
-import { type ClientCall, Status } from '../../../rpc/transport/index.js';
-import { onAbort } from '../abort.js';
-import { CancelledError, EtcdError } from '../errors.js';
-import { reasonOf } from '../reasons.js';
-import type { CallHost } from './call-host.js';
-import type { CallOptions, MethodTraits } from './call-options.js';
-import { isMemberUnfit, mayHaveBeenDone, nextStep } from './fate.js';
-import type { Link } from './link.js';
-import { loginTimeout, outlastsRequest, waitForLink, waitsLonger } from './link-wait.js';
-import { AUTHENTICATE_PATH, loginMetadata } from './login.js';
-import type { CallTrace } from './ports.js';
-import { backOffMs, pauseUnlessClosed } from './timers.js';
+import type { Timer } from '../../../base/platform/index.ts';
+import { type ClientCall, Status } from '../../../rpc/transport/index.ts';
+import { onAbort } from '../abort.ts';
+import { CancelledError, EtcdError } from '../errors.ts';
+import { reasonOf } from '../reasons.ts';
+import type { CallHost } from './call-host.ts';
+import type { CallOptions, MethodTraits } from './call-options.ts';
+import { isMemberUnfit, mayHaveBeenDone, nextStep } from './fate.ts';
+import type { Link } from './link.ts';
+import { loginTimeout, outlastsRequest, waitForLink, waitsLonger } from './link-wait.ts';
+import { AUTHENTICATE_PATH, loginMetadata } from './login.ts';
+import type { CallTrace } from './ports.ts';
+import { backOffMs, pauseUnlessClosed } from './timers.ts';
 
 /** Makes the response of its bytes, which it may keep. */
 export type Decode<A> = (message: Uint8Array, start: number, end: number) => A;

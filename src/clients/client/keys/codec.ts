@@ -1,8 +1,8 @@
 /** How values are written and read. */
-import { copyOf } from '../../../base/stdx/index.js';
-import { checkValue, describe, FUNCTION, isBytes, rule } from '../checks/values.js';
-import { invalidArgument } from '../errors.js';
-import { decodeJson, decodeText, encodeText } from './text.js';
+import { copyOf } from '../../../base/stdx/index.ts';
+import { checkValue, describe, FUNCTION, isBytes, rule } from '../checks/values.ts';
+import { invalidArgument } from '../errors.ts';
+import { decodeJson, decodeText, encodeText } from './text.ts';
 
 /**
  * Converts values to bytes and back. `In` is the type that is written and `Out` the type that is read; they differ if a schema

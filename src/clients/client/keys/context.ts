@@ -1,12 +1,12 @@
 /** The parts that everything above the engine shares. */
-import type { Engine } from '../engine/engine.js';
-import { Cleanup } from '../lease/cleanup.js';
-import { Fallback } from '../lease/fallback.js';
-import { Leases } from '../lease/leases.js';
-import { Rpcs } from '../rpc/rpc.js';
-import { WatchHub } from '../watch/watch-hub.js';
-import { RequestWriter } from './hot-requests.js';
-import { ServerAbilities } from './list.js';
+import type { Engine } from '../engine/engine.ts';
+import { Cleanup } from '../lease/cleanup.ts';
+import { Fallback } from '../lease/fallback.ts';
+import { Leases } from '../lease/leases.ts';
+import { Rpcs } from '../rpc/rpc.ts';
+import { WatchHub } from '../watch/watch-hub.ts';
+import { RequestWriter } from './hot-requests.ts';
+import { ServerAbilities } from './list.ts';
 
 export interface ClientContext {
   readonly engine: Engine;

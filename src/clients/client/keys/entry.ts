@@ -1,9 +1,9 @@
 /** A key as it was at some revision. */
-import type { KeyValue } from '../../../rpc/wire/index.js';
-import { InvalidValueError, withCallerStack } from '../errors.js';
-import { jsonOf, serializable } from '../json.js';
-import { type Codec, isPromise } from './codec.js';
-import { decodeKey } from './key.js';
+import type { KeyValue } from '../../../rpc/wire/index.ts';
+import { InvalidValueError, withCallerStack } from '../errors.ts';
+import { jsonOf, serializable } from '../json.ts';
+import { type Codec, isPromise } from './codec.ts';
+import { decodeKey } from './key.ts';
 
 /** A key with its value and revisions. In JSON, `lease` is a decimal string. */
 export interface Entry<V> {

@@ -1,11 +1,11 @@
 /** How a keyspace writes its keys and values. */
-import { concatBytes } from '../../../base/stdx/index.js';
-import type { Warn } from '../checks/options.js';
-import { invalidArgument } from '../errors.js';
-import type { Codec } from './codec.js';
-import { EntryReader } from './entry.js';
-import { encodeKey, type Key, type KeyRange, narrowed, rangeOfPrefix } from './key.js';
-import type { RangeOptions } from './options.js';
+import { concatBytes } from '../../../base/stdx/index.ts';
+import type { Warn } from '../checks/options.ts';
+import { invalidArgument } from '../errors.ts';
+import type { Codec } from './codec.ts';
+import { EntryReader } from './entry.ts';
+import { encodeKey, type Key, type KeyRange, narrowed, rangeOfPrefix } from './key.ts';
+import type { RangeOptions } from './options.ts';
 
 export class KeyspaceFormat<Out, In> {
   readonly prefix: Uint8Array;

@@ -5,13 +5,13 @@ import {
   CompareTarget,
   type RequestOp,
   type TxnResponse,
-} from '../../../rpc/wire/index.js';
-import { checkValue } from '../checks/values.js';
-import { EtcdError, invalidArgument, LeaseLostError } from '../errors.js';
-import { revocationOf } from '../lease/cleanup.js';
-import type { Draft } from '../rpc/draft.js';
-import type { ClientContext } from './context.js';
-import { FENCE, type Fence, type FencedOptions, leaseId, type PutOptions } from './options.js';
+} from '../../../rpc/wire/index.ts';
+import { checkValue } from '../checks/values.ts';
+import { EtcdError, invalidArgument, LeaseLostError } from '../errors.ts';
+import { revocationOf } from '../lease/cleanup.ts';
+import type { Draft } from '../rpc/draft.ts';
+import type { ClientContext } from './context.ts';
+import { FENCE, type Fence, type FencedOptions, leaseId, type PutOptions } from './options.ts';
 
 export interface GuardedWrite {
   readonly compare: readonly Draft<Compare>[];

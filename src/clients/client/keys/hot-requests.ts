@@ -2,10 +2,10 @@
  * The requests for one key, encoded by hand into memory that many of them share. A client that puts and gets spends most
  * of its time on these; the codec of all other messages takes three times as long and leaves much to be collected.
  */
-import { ByteReader, copyBytes, EMPTY_BYTES, varintLength } from '../../../base/stdx/index.js';
-import type { KeyValue } from '../../../rpc/wire/index.js';
-import { encodeKey, type Key } from './key.js';
-import { encodeText, isAscii } from './text.js';
+import { ByteReader, copyBytes, EMPTY_BYTES, varintLength } from '../../../base/stdx/index.ts';
+import type { KeyValue } from '../../../rpc/wire/index.ts';
+import { encodeKey, type Key } from './key.ts';
+import { encodeText, isAscii } from './text.ts';
 
 const SLAB_BYTES = 65_536;
 /** Longer ones get memory of their own. */

@@ -8,8 +8,8 @@ import {
   decodeLossless,
   EMPTY_BYTES,
   encodeLossless,
-} from '../../../base/stdx/index.js';
-import { checkValue, KEY } from '../checks/values.js';
+} from '../../../base/stdx/index.ts';
+import { checkValue, KEY } from '../checks/values.ts';
 
 /** A key, as a string or as bytes. */
 export type Key = string | Uint8Array;

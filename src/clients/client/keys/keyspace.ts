@@ -1,13 +1,13 @@
 /** Keys below a prefix, with values of one type. */
-import { FilterType, type RequestOp, SortTarget, type TxnResponse } from '../../../rpc/wire/index.js';
-import { checkValue, FUNCTION } from '../checks/values.js';
-import type { CallOptions } from '../engine/call-options.js';
-import { ConflictError, invalidArgument, withCallerStack } from '../errors.js';
-import { REGISTER_OPTIONS, type RegisterOptions, Registration } from '../recipes/registration.js';
-import type { Draft } from '../rpc/draft.js';
-import { KV_METHODS } from '../rpc/methods.js';
-import { Follow, type FollowSource } from '../watch/follow.js';
-import { Watch } from '../watch/watch.js';
+import { FilterType, type RequestOp, SortTarget, type TxnResponse } from '../../../rpc/wire/index.ts';
+import { checkValue, FUNCTION } from '../checks/values.ts';
+import type { CallOptions } from '../engine/call-options.ts';
+import { ConflictError, invalidArgument, withCallerStack } from '../errors.ts';
+import { REGISTER_OPTIONS, type RegisterOptions, Registration } from '../recipes/registration.ts';
+import type { Draft } from '../rpc/draft.ts';
+import { KV_METHODS } from '../rpc/methods.ts';
+import { Follow, type FollowSource } from '../watch/follow.ts';
+import { Watch } from '../watch/watch.ts';
 import {
   bytesOf,
   type Codec,
@@ -17,16 +17,16 @@ import {
   encodeNow,
   encodeValue,
   isPromise,
-} from './codec.js';
-import type { ClientContext } from './context.js';
-import type { Entry, EntryReader } from './entry.js';
-import { KeyspaceFormat } from './format.js';
-import { checkGuards, isAtRevision, withLease, writeFenced } from './guarded-writes.js';
-import { type PutFields, readKeyResponse } from './hot-requests.js';
-import { decodeKey, type Key, quoted, rangeOfKey } from './key.js';
-import { type Page, pagesOf, type RangeQuery } from './list.js';
-import { Listing } from './listing.js';
-import { Operations } from './operations.js';
+} from './codec.ts';
+import type { ClientContext } from './context.ts';
+import type { Entry, EntryReader } from './entry.ts';
+import { KeyspaceFormat } from './format.ts';
+import { checkGuards, isAtRevision, withLease, writeFenced } from './guarded-writes.ts';
+import { type PutFields, readKeyResponse } from './hot-requests.ts';
+import { decodeKey, type Key, quoted, rangeOfKey } from './key.ts';
+import { type Page, pagesOf, type RangeQuery } from './list.ts';
+import { Listing } from './listing.ts';
+import { Operations } from './operations.ts';
 import {
   DELETE_ALL_OPTIONS,
   DELETE_OPTIONS,
@@ -47,10 +47,10 @@ import {
   type UpdateOptions,
   WATCH_OPTIONS,
   type WatchOptions,
-} from './options.js';
-import { transact } from './transaction.js';
-import { TransactionKeys } from './transaction-keys.js';
-import { KeyConditions } from './txn.js';
+} from './options.ts';
+import { transact } from './transaction.ts';
+import { TransactionKeys } from './transaction-keys.ts';
+import { KeyConditions } from './txn.ts';
 
 /** The result of `put`. */
 export interface PutResult<V> {

@@ -2,12 +2,12 @@
  * Ranges of any length, all of one revision: the first page by a plain request, what is beyond it as a stream where the
  * server has that (since 3.7), and by further pages elsewhere.
  */
-import { concatBytes, Status } from '../../../base/stdx/index.js';
-import { type KeyValue, RangeRequest, SortOrder, SortTarget } from '../../../rpc/wire/index.js';
-import type { CallOptions } from '../engine/call-options.js';
-import { EtcdError, hasReason } from '../errors.js';
-import type { Rpcs } from '../rpc/rpc.js';
-import type { KeyRange } from './key.js';
+import { concatBytes, Status } from '../../../base/stdx/index.ts';
+import { type KeyValue, RangeRequest, SortOrder, SortTarget } from '../../../rpc/wire/index.ts';
+import type { CallOptions } from '../engine/call-options.ts';
+import { EtcdError, hasReason } from '../errors.ts';
+import type { Rpcs } from '../rpc/rpc.ts';
+import type { KeyRange } from './key.ts';
 
 /** Keys asked for at a time: a few hundred kilobytes as values go. */
 const PAGE_KEYS = 1000;

@@ -1,8 +1,8 @@
 /** Entries that are fetched as they are taken. */
-import { OptionRules } from '../checks/options.js';
-import { BOOLEAN } from '../checks/values.js';
-import type { Entry, EntryReader } from './entry.js';
-import type { Page } from './list.js';
+import { OptionRules } from '../checks/options.ts';
+import { BOOLEAN } from '../checks/values.ts';
+import type { Entry, EntryReader } from './entry.ts';
+import type { Page } from './list.ts';
 
 const MAP_OPTIONS = new OptionRules({ skipInvalid: BOOLEAN });
 

@@ -1,11 +1,11 @@
 /** The parts of a transaction on one keyspace. */
-import { BOOLEAN, COUNT, LEASE } from '../checks/values.js';
-import { encodeNow } from './codec.js';
-import type { Entry } from './entry.js';
-import type { KeyspaceFormat } from './format.js';
-import { type Key, type KeyRange, rangeOfKey } from './key.js';
-import { type LeaseLike, leaseId, partOptions, RANGE_RULES, type RangeOptions } from './options.js';
-import type { Operation } from './txn.js';
+import { BOOLEAN, COUNT, LEASE } from '../checks/values.ts';
+import { encodeNow } from './codec.ts';
+import type { Entry } from './entry.ts';
+import type { KeyspaceFormat } from './format.ts';
+import { type Key, type KeyRange, rangeOfKey } from './key.ts';
+import { type LeaseLike, leaseId, partOptions, RANGE_RULES, type RangeOptions } from './options.ts';
+import type { Operation } from './txn.ts';
 
 const GET_OPTIONS = partOptions({ revision: COUNT });
 const PUT_OPTIONS = partOptions({ lease: LEASE, keepLease: BOOLEAN, previous: BOOLEAN });

@@ -1,6 +1,6 @@
 /** Options of operations on keys, in addition to those of every request, and the rules that check them. */
-import type { Compare } from '../../../rpc/wire/index.js';
-import { EXPIRES, GUARDS, NARROWS, OptionRules, SELECTS_KEYS, SELECTS_REVISION } from '../checks/options.js';
+import type { Compare } from '../../../rpc/wire/index.ts';
+import { EXPIRES, GUARDS, NARROWS, OptionRules, SELECTS_KEYS, SELECTS_REVISION } from '../checks/options.ts';
 import {
   BOOLEAN,
   COUNT,
@@ -13,10 +13,10 @@ import {
   rule,
   SECONDS,
   SIGNAL,
-} from '../checks/values.js';
-import { CALL_RULES, type CallOptions } from '../engine/call-options.js';
-import type { Draft } from '../rpc/draft.js';
-import type { Key } from './key.js';
+} from '../checks/values.ts';
+import { CALL_RULES, type CallOptions } from '../engine/call-options.ts';
+import type { Draft } from '../rpc/draft.ts';
+import type { Key } from './key.ts';
 
 export interface GetOptions extends CallOptions {
   /** Reads the state at this revision. Default: the current one. */

@@ -2,7 +2,7 @@
  * UTF-8 of values, which may be long: the platform's codec is much faster there than one in JavaScript. As in keys, a byte
  * that is not UTF-8 stands in the string as a lone surrogate.
  */
-import { decodeLossless, encodeLossless, isUtf8 } from '../../../base/stdx/index.js';
+import { decodeLossless, encodeLossless, isUtf8 } from '../../../base/stdx/index.ts';
 
 const ESCAPED_BYTE = /[\udc80-\udcff]/u;
 

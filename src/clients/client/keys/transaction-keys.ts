@@ -1,11 +1,11 @@
 /** A keyspace as a transaction sees it. */
-import { BOOLEAN, checkValue, isObject, LEASE, rule } from '../checks/values.js';
-import { encodeValue } from './codec.js';
-import type { Entry } from './entry.js';
-import { KeyspaceFormat } from './format.js';
-import type { Key } from './key.js';
-import { type LeaseLike, leaseId, partOptions, RANGE_RULES, type RangeOptions } from './options.js';
-import type { Attempt } from './transaction.js';
+import { BOOLEAN, checkValue, isObject, LEASE, rule } from '../checks/values.ts';
+import { encodeValue } from './codec.ts';
+import type { Entry } from './entry.ts';
+import { KeyspaceFormat } from './format.ts';
+import type { Key } from './key.ts';
+import { type LeaseLike, leaseId, partOptions, RANGE_RULES, type RangeOptions } from './options.ts';
+import type { Attempt } from './transaction.ts';
 
 /** Private to this file. */
 export interface HasFormat<Out, In> {

@@ -2,17 +2,17 @@
  * Transactions as functions: all that is read is of one revision, and what is written is written if nothing of what was
  * read has changed since. Otherwise the function runs again.
  */
-import { decodeLatin1, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import type { Compare, KeyValue, RequestOp } from '../../../rpc/wire/index.js';
-import { CompareResult, CompareTarget, KeyValue as KeyValueType } from '../../../rpc/wire/index.js';
-import { sleep } from '../engine/timers.js';
-import { CancelledError, ConflictError, hasReason } from '../errors.js';
-import { CONFLICT_PAUSE_MS_MAX } from '../limits.js';
-import type { Draft } from '../rpc/draft.js';
-import type { ClientContext } from './context.js';
-import { writeFenced } from './guarded-writes.js';
-import type { KeyRange } from './key.js';
-import type { FencedOptions } from './options.js';
+import { decodeLatin1, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import type { Compare, KeyValue, RequestOp } from '../../../rpc/wire/index.ts';
+import { CompareResult, CompareTarget, KeyValue as KeyValueType } from '../../../rpc/wire/index.ts';
+import { sleep } from '../engine/timers.ts';
+import { CancelledError, ConflictError, hasReason } from '../errors.ts';
+import { CONFLICT_PAUSE_MS_MAX } from '../limits.ts';
+import type { Draft } from '../rpc/draft.ts';
+import type { ClientContext } from './context.ts';
+import { writeFenced } from './guarded-writes.ts';
+import type { KeyRange } from './key.ts';
+import type { FencedOptions } from './options.ts';
 
 interface Write {
   readonly key: Uint8Array;

@@ -1,6 +1,6 @@
 /** Transactions as etcd has them: conditions, and what is done if all hold, or if one does not. */
 
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
 import {
   type Compare,
   CompareResult,
@@ -8,14 +8,14 @@ import {
   type RequestOp,
   type ResponseOp,
   type TxnResponse,
-} from '../../../rpc/wire/index.js';
-import { COUNT, checkValue, FUNCTION, isBytes, isObject, rule } from '../checks/values.js';
-import type { CallOptions } from '../engine/call-options.js';
-import { invalidArgument } from '../errors.js';
-import type { Draft } from '../rpc/draft.js';
-import type { ClientContext } from './context.js';
-import { contains, type KeyRange, quoted } from './key.js';
-import { type LeaseLike, leaseId } from './options.js';
+} from '../../../rpc/wire/index.ts';
+import { COUNT, checkValue, FUNCTION, isBytes, isObject, rule } from '../checks/values.ts';
+import type { CallOptions } from '../engine/call-options.ts';
+import { invalidArgument } from '../errors.ts';
+import type { Draft } from '../rpc/draft.ts';
+import type { ClientContext } from './context.ts';
+import { contains, type KeyRange, quoted } from './key.ts';
+import { type LeaseLike, leaseId } from './options.ts';
 
 export type Operator = '=' | '!=' | '<' | '>';
 

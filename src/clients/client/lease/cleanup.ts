@@ -2,21 +2,21 @@
  * Releases what a client holds in the cluster. A release that fails is retried in the background until it succeeds, and what
  * is still held when the client is closed is released then.
  */
-import { unlessAborted } from '../abort.js';
-import type { CallOptions } from '../engine/call-options.js';
-import { Deadline } from '../engine/deadline.js';
-import type { Engine } from '../engine/engine.js';
-import { retry, sleep } from '../engine/timers.js';
-import { type EtcdError, hasReason, isTransient } from '../errors.js';
+import { unlessAborted } from '../abort.ts';
+import type { CallOptions } from '../engine/call-options.ts';
+import { Deadline } from '../engine/deadline.ts';
+import type { Engine } from '../engine/engine.ts';
+import { retry, sleep } from '../engine/timers.ts';
+import { type EtcdError, hasReason, isTransient } from '../errors.ts';
 import {
   CALL_TIMEOUT_MS,
   CLEANUP_ATTEMPT_MS,
   CLEANUP_GRACE_MS,
   DISPOSAL_MS,
   SHUTDOWN_MS,
-} from '../limits.js';
-import { Rpcs } from '../rpc/rpc.js';
-import type { Fallback } from './fallback.js';
+} from '../limits.ts';
+import { Rpcs } from '../rpc/rpc.ts';
+import type { Fallback } from './fallback.ts';
 
 /** One attempt to release something. It must do no harm if it is repeated, or if it arrives late. */
 export type Release = (rpc: Rpcs, options: CallOptions) => Promise<void>;

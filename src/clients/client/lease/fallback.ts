@@ -2,17 +2,17 @@
  * The other members of the cluster, through which a tool renews and releases its leases while its own endpoints fail. They have
  * an engine of their own, so no other request can reach them.
  */
-import { Status } from '../../../base/stdx/index.js';
-import type { ClientConnection } from '../../../rpc/transport/index.js';
-import { TxnResponse } from '../../../rpc/wire/index.js';
-import { Engine, type EngineOptions } from '../engine/engine.js';
-import { endpointsToFollow } from '../engine/member-sync.js';
-import { sleep } from '../engine/timers.js';
-import { isTransient } from '../errors.js';
-import { FALLBACK_LIST_MS, FALLBACK_LIST_RETRY_MS, FALLBACK_RELEASE_MS } from '../limits.js';
-import { KV_METHODS } from '../rpc/methods.js';
-import { Rpcs } from '../rpc/rpc.js';
-import { Renewals } from './renewals.js';
+import { Status } from '../../../base/stdx/index.ts';
+import type { ClientConnection } from '../../../rpc/transport/index.ts';
+import { TxnResponse } from '../../../rpc/wire/index.ts';
+import { Engine, type EngineOptions } from '../engine/engine.ts';
+import { endpointsToFollow } from '../engine/member-sync.ts';
+import { sleep } from '../engine/timers.ts';
+import { isTransient } from '../errors.ts';
+import { FALLBACK_LIST_MS, FALLBACK_LIST_RETRY_MS, FALLBACK_RELEASE_MS } from '../limits.ts';
+import { KV_METHODS } from '../rpc/methods.ts';
+import { Rpcs } from '../rpc/rpc.ts';
+import { Renewals } from './renewals.ts';
 
 export interface OtherMembers {
   readonly engine: Engine;

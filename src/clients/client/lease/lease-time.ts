@@ -1,5 +1,5 @@
 /** The time by which leases are judged. The server's clock runs on while this machine sleeps, and the monotonic clock may not. */
-import type { Clock } from '../../../base/platform/index.js';
+import type { Clock } from '../../../base/platform/index.ts';
 
 /** Smaller differences between the two clocks come from rounding and drift. */
 const SLEEP_MS_MIN = 20;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Lease, type LeaseParts } from './lease.js';
-import { leaseTime } from './lease-time.js';
+import { Lease, type LeaseParts } from './lease.ts';
+import { leaseTime } from './lease-time.ts';
 
 /** A lease of ten seconds that is never renewed, with two clocks that the test sets. */
 function leaseWithClocks() {

@@ -1,16 +1,16 @@
 /** A lease that is kept alive, and that knows when it can no longer be sure of itself. */
 
-import type { Timer } from '../../../base/platform/index.js';
-import type { LeaseKeepAliveResponse } from '../../../rpc/wire/index.js';
-import { onAbort } from '../abort.js';
-import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.js';
-import type { Engine } from '../engine/engine.js';
-import { LeaseLostError } from '../errors.js';
-import type { Rpcs } from '../rpc/rpc.js';
-import { type Cleanup, type Release, revocationOf } from './cleanup.js';
-import type { Fallback } from './fallback.js';
-import { leaseTime } from './lease-time.js';
-import type { OnBreak, Renewals, Renewed } from './renewals.js';
+import type { Timer } from '../../../base/platform/index.ts';
+import type { LeaseKeepAliveResponse } from '../../../rpc/wire/index.ts';
+import { onAbort } from '../abort.ts';
+import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.ts';
+import type { Engine } from '../engine/engine.ts';
+import { LeaseLostError } from '../errors.ts';
+import type { Rpcs } from '../rpc/rpc.ts';
+import { type Cleanup, type Release, revocationOf } from './cleanup.ts';
+import type { Fallback } from './fallback.ts';
+import { leaseTime } from './lease-time.ts';
+import type { OnBreak, Renewals, Renewed } from './renewals.ts';
 
 export interface LeaseParts {
   readonly engine: Engine;

@@ -1,16 +1,16 @@
 /** Grants leases, and takes over existing ones. */
 
-import { Status } from '../../../base/stdx/index.js';
-import { Reason } from '../../../rpc/wire/index.js';
-import type { CallOptions } from '../engine/call-options.js';
-import type { Engine } from '../engine/engine.js';
-import { EtcdError, hasReason, isTransient } from '../errors.js';
-import type { Rpcs } from '../rpc/rpc.js';
-import { type Cleanup, revocationOf } from './cleanup.js';
-import type { Fallback } from './fallback.js';
-import { Lease, type LeaseObserver, type LeaseParts } from './lease.js';
-import { leaseTime } from './lease-time.js';
-import { Renewals } from './renewals.js';
+import { Status } from '../../../base/stdx/index.ts';
+import { Reason } from '../../../rpc/wire/index.ts';
+import type { CallOptions } from '../engine/call-options.ts';
+import type { Engine } from '../engine/engine.ts';
+import { EtcdError, hasReason, isTransient } from '../errors.ts';
+import type { Rpcs } from '../rpc/rpc.ts';
+import { type Cleanup, revocationOf } from './cleanup.ts';
+import type { Fallback } from './fallback.ts';
+import { Lease, type LeaseObserver, type LeaseParts } from './lease.ts';
+import { leaseTime } from './lease-time.ts';
+import { Renewals } from './renewals.ts';
 
 export interface LeaseOptions extends CallOptions {
   /** The time to live: the lease expires this many seconds after its last renewal. Default: 10. */

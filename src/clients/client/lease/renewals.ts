@@ -1,13 +1,13 @@
 /** Renewals of all leases of a client over one stream, opened again wherever there is a leader when it breaks. */
 
-import type { Timer } from '../../../base/platform/index.js';
-import { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../../rpc/wire/index.js';
-import type { Engine } from '../engine/engine.js';
-import type { StreamCall } from '../engine/stream-call.js';
-import { backOffMs, pauseUnlessClosed } from '../engine/timers.js';
-import type { EtcdError } from '../errors.js';
-import { KEEP_ALIVE } from '../rpc/methods.js';
-import { leaseTime } from './lease-time.js';
+import type { Timer } from '../../../base/platform/index.ts';
+import { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../../rpc/wire/index.ts';
+import type { Engine } from '../engine/engine.ts';
+import type { StreamCall } from '../engine/stream-call.ts';
+import { backOffMs, pauseUnlessClosed } from '../engine/timers.ts';
+import type { EtcdError } from '../errors.ts';
+import { KEEP_ALIVE } from '../rpc/methods.ts';
+import { leaseTime } from './lease-time.ts';
 
 /** The lease is good for `ttl` seconds from `askedAt` on; 0: there is none. */
 export type Renewed = (ttl: number, askedAt: number, response: LeaseKeepAliveResponse) => void;

@@ -1,13 +1,13 @@
 /** A barrier is one key, as in Go's `recipe.Barrier`: it is closed while the key exists. */
-import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.js';
-import { Deadline } from '../engine/deadline.js';
-import { ConflictError } from '../errors.js';
-import { isCreatedAt } from '../keys/guarded-writes.js';
-import { quoted, rangeOfKey } from '../keys/key.js';
-import { nextEvent } from './key-events.js';
-import { hold, type Lock, type Place } from './locks.js';
-import { HOLD_OPTIONS, type HoldOptions } from './tenure.js';
-import { takeKey } from './waiting-line.js';
+import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.ts';
+import { Deadline } from '../engine/deadline.ts';
+import { ConflictError } from '../errors.ts';
+import { isCreatedAt } from '../keys/guarded-writes.ts';
+import { quoted, rangeOfKey } from '../keys/key.ts';
+import { nextEvent } from './key-events.ts';
+import { hold, type Lock, type Place } from './locks.ts';
+import { HOLD_OPTIONS, type HoldOptions } from './tenure.ts';
+import { takeKey } from './waiting-line.ts';
 
 /** Blocks any number of processes until one process releases it. Compatible with Go's `recipe.Barrier`. */
 export class Barrier {

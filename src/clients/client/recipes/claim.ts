@@ -5,18 +5,18 @@
  * Other clients may use the same lease, and so the same key. A client therefore holds only a key that it has seen itself create, and
  * confirms it with a second write. A key of unknown origin is deleted only while it is unconfirmed.
  */
-import { decodeLatin1 } from '../../../base/stdx/index.js';
-import type { KeyValue, TxnResponse } from '../../../rpc/wire/index.js';
-import { onAbort } from '../abort.js';
-import type { Deadline } from '../engine/deadline.js';
-import { backOffMs, sleep } from '../engine/timers.js';
-import { ConflictError, EtcdError } from '../errors.js';
-import type { ClientContext } from '../keys/context.js';
-import { isAtRevision, isCreatedAt } from '../keys/guarded-writes.js';
-import { quoted, rangeOfKey } from '../keys/key.js';
-import type { Release } from '../lease/cleanup.js';
-import type { Lease } from '../lease/lease.js';
-import { nextEvent } from './key-events.js';
+import { decodeLatin1 } from '../../../base/stdx/index.ts';
+import type { KeyValue, TxnResponse } from '../../../rpc/wire/index.ts';
+import { onAbort } from '../abort.ts';
+import type { Deadline } from '../engine/deadline.ts';
+import { backOffMs, sleep } from '../engine/timers.ts';
+import { ConflictError, EtcdError } from '../errors.ts';
+import type { ClientContext } from '../keys/context.ts';
+import { isAtRevision, isCreatedAt } from '../keys/guarded-writes.ts';
+import { quoted, rangeOfKey } from '../keys/key.ts';
+import type { Release } from '../lease/cleanup.ts';
+import type { Lease } from '../lease/lease.ts';
+import { nextEvent } from './key-events.ts';
 
 /** One key under one lease, across all claims to it. */
 class Slot {

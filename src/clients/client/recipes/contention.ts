@@ -2,7 +2,7 @@
  * The consumers of a queue race for its oldest item, and a lost race costs the cluster a write like one that is won. So a consumer
  * that has lost pauses for a random time. Losses widen the window of that time and wins narrow it, until few consumers meet.
  */
-import { decodeKey } from '../keys/key.js';
+import { decodeKey } from '../keys/key.ts';
 
 /**
  * Windows are counted in races, so that they suit the speed of the cluster. They settle where one race in three is lost. The

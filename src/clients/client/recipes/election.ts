@@ -1,22 +1,22 @@
 /** One leader among many candidates, and a value that it shows to all. */
-import { type KeyValue, SortOrder, SortTarget } from '../../../rpc/wire/index.js';
-import { interruptible, onAbort } from '../abort.js';
-import { OptionRules } from '../checks/options.js';
-import { checkValue, SIGNAL, STRING } from '../checks/values.js';
-import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.js';
-import { LeaseLostError } from '../errors.js';
-import { serializable } from '../json.js';
-import { text } from '../keys/codec.js';
-import type { Entry } from '../keys/entry.js';
-import { isAtRevision } from '../keys/guarded-writes.js';
-import { decodeKey, quoted, rangeOfPrefix } from '../keys/key.js';
-import { Keyspace } from '../keys/keyspace.js';
-import { decodeText, encodeText } from '../keys/text.js';
-import type { Follow } from '../watch/follow.js';
-import { Holding } from './holding.js';
-import type { Place } from './locks.js';
-import { acquire, HOLD_OPTIONS, type HoldOptions, type Tenure } from './tenure.js';
-import { below, lineOf, standInLine } from './waiting-line.js';
+import { type KeyValue, SortOrder, SortTarget } from '../../../rpc/wire/index.ts';
+import { interruptible, onAbort } from '../abort.ts';
+import { OptionRules } from '../checks/options.ts';
+import { checkValue, SIGNAL, STRING } from '../checks/values.ts';
+import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.ts';
+import { LeaseLostError } from '../errors.ts';
+import { serializable } from '../json.ts';
+import { text } from '../keys/codec.ts';
+import type { Entry } from '../keys/entry.ts';
+import { isAtRevision } from '../keys/guarded-writes.ts';
+import { decodeKey, quoted, rangeOfPrefix } from '../keys/key.ts';
+import { Keyspace } from '../keys/keyspace.ts';
+import { decodeText, encodeText } from '../keys/text.ts';
+import type { Follow } from '../watch/follow.ts';
+import { Holding } from './holding.ts';
+import type { Place } from './locks.ts';
+import { acquire, HOLD_OPTIONS, type HoldOptions, type Tenure } from './tenure.ts';
+import { below, lineOf, standInLine } from './waiting-line.ts';
 
 /** The leader of an election, as other clients see it. */
 export interface Leader {

@@ -1,9 +1,9 @@
 /** A name resolver for `@grpc/grpc-js` that follows a service's instances. The program passes in its own copy of the package. */
-import { Status } from '../../../base/stdx/index.js';
-import { OptionRules } from '../checks/options.js';
-import { checkValue, FUNCTION, rule, STRING } from '../checks/values.js';
-import type { Follow } from '../watch/follow.js';
-import type { Instance, ServiceRegistry } from './services.js';
+import { Status } from '../../../base/stdx/index.ts';
+import { OptionRules } from '../checks/options.ts';
+import { checkValue, FUNCTION, rule, STRING } from '../checks/values.ts';
+import type { Follow } from '../watch/follow.ts';
+import type { Instance, ServiceRegistry } from './services.ts';
 
 /** The part of `@grpc/grpc-js` (1.10 or newer) that the resolver needs. Pass the whole module. */
 export interface GrpcModule {

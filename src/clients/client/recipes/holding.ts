@@ -1,14 +1,14 @@
 /** What locks, leaderships, permits and barriers have in common while they are held. */
-import type { KeyValue } from '../../../rpc/wire/index.js';
-import { onAbort } from '../abort.js';
-import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.js';
-import { LeaseLostError } from '../errors.js';
-import { isCreatedAt } from '../keys/guarded-writes.js';
-import { decodeKey } from '../keys/key.js';
-import type { Condition } from '../keys/txn.js';
-import type { Lease } from '../lease/lease.js';
-import { whenLost } from './key-events.js';
-import type { Tenure } from './tenure.js';
+import type { KeyValue } from '../../../rpc/wire/index.ts';
+import { onAbort } from '../abort.ts';
+import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.ts';
+import { LeaseLostError } from '../errors.ts';
+import { isCreatedAt } from '../keys/guarded-writes.ts';
+import { decodeKey } from '../keys/key.ts';
+import type { Condition } from '../keys/txn.ts';
+import type { Lease } from '../lease/lease.ts';
+import { whenLost } from './key-events.ts';
+import type { Tenure } from './tenure.ts';
 
 export class Holding {
   /**

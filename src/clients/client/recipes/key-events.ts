@@ -1,12 +1,12 @@
 /** The two ways in which recipes watch keys. */
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { FilterType, type KeyValue } from '../../../rpc/wire/index.js';
-import { unlessAborted } from '../abort.js';
-import { backOffMs, sleep } from '../engine/timers.js';
-import { hasReason, isTransient } from '../errors.js';
-import type { ClientContext } from '../keys/context.js';
-import type { KeyRange } from '../keys/key.js';
-import type { WatchSink } from '../watch/watch-hub.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { FilterType, type KeyValue } from '../../../rpc/wire/index.ts';
+import { unlessAborted } from '../abort.ts';
+import { backOffMs, sleep } from '../engine/timers.ts';
+import { hasReason, isTransient } from '../errors.ts';
+import type { ClientContext } from '../keys/context.ts';
+import type { KeyRange } from '../keys/key.ts';
+import type { WatchSink } from '../watch/watch-hub.ts';
 
 /**
  * Resolves with true at the first put or deletion in the range, from a revision on; with false if changes may have been

@@ -1,12 +1,12 @@
 /** Locks, read-write locks and semaphores: the same waiting line with different rivals. */
-import { OptionRules } from '../checks/options.js';
-import { BOOLEAN } from '../checks/values.js';
-import type { Deadline } from '../engine/deadline.js';
-import type { ClientContext } from '../keys/context.js';
-import { quoted } from '../keys/key.js';
-import { Holding } from './holding.js';
-import { acquire, HOLD_CRITICAL, HOLD_OPTIONS, HOLD_RULES, type HoldOptions, type Tenure } from './tenure.js';
-import { below, lineOf, standInLine, takeKey, uniqueName } from './waiting-line.js';
+import { OptionRules } from '../checks/options.ts';
+import { BOOLEAN } from '../checks/values.ts';
+import type { Deadline } from '../engine/deadline.ts';
+import type { ClientContext } from '../keys/context.ts';
+import { quoted } from '../keys/key.ts';
+import { Holding } from './holding.ts';
+import { acquire, HOLD_CRITICAL, HOLD_OPTIONS, HOLD_RULES, type HoldOptions, type Tenure } from './tenure.ts';
+import { below, lineOf, standInLine, takeKey, uniqueName } from './waiting-line.ts';
 
 /** A recipe's name in a client. */
 export interface Place {

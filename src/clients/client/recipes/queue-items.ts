@@ -1,14 +1,14 @@
 /** Finds a queue's items among the other keys below its name: settings, locks and nested queues. */
-import { type KeyValue, SortOrder, SortTarget } from '../../../rpc/wire/index.js';
-import type { CallOptions } from '../engine/call-options.js';
-import type { Deadline } from '../engine/deadline.js';
-import type { InvalidValueError } from '../errors.js';
-import type { Codec } from '../keys/codec.js';
-import { EntryReader } from '../keys/entry.js';
-import { decodeKey, type KeyRange } from '../keys/key.js';
-import { pagesOf } from '../keys/list.js';
-import type { Place } from './locks.js';
-import { below } from './waiting-line.js';
+import { type KeyValue, SortOrder, SortTarget } from '../../../rpc/wire/index.ts';
+import type { CallOptions } from '../engine/call-options.ts';
+import type { Deadline } from '../engine/deadline.ts';
+import type { InvalidValueError } from '../errors.ts';
+import type { Codec } from '../keys/codec.ts';
+import { EntryReader } from '../keys/entry.ts';
+import { decodeKey, type KeyRange } from '../keys/key.ts';
+import { pagesOf } from '../keys/list.ts';
+import type { Place } from './locks.ts';
+import { below } from './waiting-line.ts';
 
 /** The oldest key is nearly always an item, so a search reads one key first, and then pages that grow by this factor. */
 const PAGE_GROWTH = 4;

@@ -2,25 +2,25 @@
  * A queue with the keys of Go's `recipe.Queue`: one key for each item, and the oldest is taken first. Each transaction also
  * writes a short-lived receipt, so that a retry after a lost response can tell whether the first attempt was applied.
  */
-import { concatBytes, Status } from '../../../base/stdx/index.js';
-import type { Compare, RequestOp } from '../../../rpc/wire/index.js';
-import { EXPIRES, GUARDS, OptionRules } from '../checks/options.js';
-import { CALL_OPTIONS, CALL_RULES, type CallOptions } from '../engine/call-options.js';
-import { Deadline } from '../engine/deadline.js';
-import { retry, sleep } from '../engine/timers.js';
-import { EtcdError, hasReason, isTransient } from '../errors.js';
-import { type Codec, encodeValue } from '../keys/codec.js';
-import { checkGuards, fenceLost, isAtRevision, isCreatedAt } from '../keys/guarded-writes.js';
-import { encodeKey, quoted } from '../keys/key.js';
-import { FENCE, type FencedOptions } from '../keys/options.js';
-import { leaseTime } from '../lease/lease-time.js';
-import type { Grant } from '../lease/leases.js';
-import type { Draft } from '../rpc/draft.js';
-import { Contention, IDLE_WINDOW_MS_MAX } from './contention.js';
-import { nextEvent } from './key-events.js';
-import type { Place } from './locks.js';
-import { QueueItems } from './queue-items.js';
-import { below, uniqueName } from './waiting-line.js';
+import { concatBytes, Status } from '../../../base/stdx/index.ts';
+import type { Compare, RequestOp } from '../../../rpc/wire/index.ts';
+import { EXPIRES, GUARDS, OptionRules } from '../checks/options.ts';
+import { CALL_OPTIONS, CALL_RULES, type CallOptions } from '../engine/call-options.ts';
+import { Deadline } from '../engine/deadline.ts';
+import { retry, sleep } from '../engine/timers.ts';
+import { EtcdError, hasReason, isTransient } from '../errors.ts';
+import { type Codec, encodeValue } from '../keys/codec.ts';
+import { checkGuards, fenceLost, isAtRevision, isCreatedAt } from '../keys/guarded-writes.ts';
+import { encodeKey, quoted } from '../keys/key.ts';
+import { FENCE, type FencedOptions } from '../keys/options.ts';
+import { leaseTime } from '../lease/lease-time.ts';
+import type { Grant } from '../lease/leases.ts';
+import type { Draft } from '../rpc/draft.ts';
+import { Contention, IDLE_WINDOW_MS_MAX } from './contention.ts';
+import { nextEvent } from './key-events.ts';
+import type { Place } from './locks.ts';
+import { QueueItems } from './queue-items.ts';
+import { below, uniqueName } from './waiting-line.ts';
 
 /** Receipts share a lease. It must outlive its use plus the time for settling, with a margin. */
 const RECEIPT_TTL_SECONDS = 120;

@@ -1,17 +1,17 @@
 /** A key that stays in the cluster while its process runs, through lost leases and deletions. */
-import type { KeyValue } from '../../../rpc/wire/index.js';
-import { onAbort } from '../abort.js';
-import { EXPIRES, GUARDS, OptionRules } from '../checks/options.js';
-import { SECONDS } from '../checks/values.js';
-import { Emitter } from '../emitter.js';
-import { CALL_OPTIONS, CALL_RULES, type CallOptions } from '../engine/call-options.js';
-import { Deadline } from '../engine/deadline.js';
-import { retry } from '../engine/timers.js';
-import { isTransient, LeaseLostError } from '../errors.js';
-import type { ClientContext } from '../keys/context.js';
-import { quoted } from '../keys/key.js';
-import { whenLost } from './key-events.js';
-import { Tenure } from './tenure.js';
+import type { KeyValue } from '../../../rpc/wire/index.ts';
+import { onAbort } from '../abort.ts';
+import { EXPIRES, GUARDS, OptionRules } from '../checks/options.ts';
+import { SECONDS } from '../checks/values.ts';
+import { Emitter } from '../emitter.ts';
+import { CALL_OPTIONS, CALL_RULES, type CallOptions } from '../engine/call-options.ts';
+import { Deadline } from '../engine/deadline.ts';
+import { retry } from '../engine/timers.ts';
+import { isTransient, LeaseLostError } from '../errors.ts';
+import type { ClientContext } from '../keys/context.ts';
+import { quoted } from '../keys/key.ts';
+import { whenLost } from './key-events.ts';
+import { Tenure } from './tenure.ts';
 
 export interface RegisterOptions extends CallOptions {
   /** If this process dies, the key is deleted after this many seconds. Default: 10. */

@@ -1,15 +1,15 @@
 /** Service discovery with the keys and values of Go's `naming/endpoints`: `SERVICE/ADDRESS` holds `{"Op":0,"Addr":...}`. */
-import { OptionRules } from '../checks/options.js';
-import { ANYTHING, checkValue, isObject, rule } from '../checks/values.js';
-import type { CallOptions } from '../engine/call-options.js';
-import { type Codec, json } from '../keys/codec.js';
-import type { Entry } from '../keys/entry.js';
-import { Keyspace } from '../keys/keyspace.js';
-import type { FollowOptions } from '../keys/options.js';
-import type { Follow } from '../watch/follow.js';
-import type { Place } from './locks.js';
-import type { RegisterOptions, Registration } from './registration.js';
-import { below } from './waiting-line.js';
+import { OptionRules } from '../checks/options.ts';
+import { ANYTHING, checkValue, isObject, rule } from '../checks/values.ts';
+import type { CallOptions } from '../engine/call-options.ts';
+import { type Codec, json } from '../keys/codec.ts';
+import type { Entry } from '../keys/entry.ts';
+import { Keyspace } from '../keys/keyspace.ts';
+import type { FollowOptions } from '../keys/options.ts';
+import type { Follow } from '../watch/follow.ts';
+import type { Place } from './locks.ts';
+import type { RegisterOptions, Registration } from './registration.ts';
+import { below } from './waiting-line.ts';
 
 /** One running copy of a service. */
 export interface Instance<Metadata = unknown> {

@@ -1,14 +1,14 @@
 /** One attempt to acquire something, and the time in which it is held: a lease, and the keys that were claimed under it. */
-import type { KeyValue } from '../../../rpc/wire/index.js';
-import { onAbort } from '../abort.js';
-import { EXPIRES, GUARDS, OptionRules } from '../checks/options.js';
-import { rule, SECONDS } from '../checks/values.js';
-import { CALL_RULES, type CallOptions } from '../engine/call-options.js';
-import { Deadline } from '../engine/deadline.js';
-import type { ClientContext } from '../keys/context.js';
-import { revocationOf } from '../lease/cleanup.js';
-import { Lease } from '../lease/lease.js';
-import { Claim } from './claim.js';
+import type { KeyValue } from '../../../rpc/wire/index.ts';
+import { onAbort } from '../abort.ts';
+import { EXPIRES, GUARDS, OptionRules } from '../checks/options.ts';
+import { rule, SECONDS } from '../checks/values.ts';
+import { CALL_RULES, type CallOptions } from '../engine/call-options.ts';
+import { Deadline } from '../engine/deadline.ts';
+import type { ClientContext } from '../keys/context.ts';
+import { revocationOf } from '../lease/cleanup.ts';
+import { Lease } from '../lease/lease.ts';
+import { Claim } from './claim.ts';
 
 /** The options for acquiring a lock, a leadership, a permit or a barrier. */
 export interface HoldOptions extends CallOptions {

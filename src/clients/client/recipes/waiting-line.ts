@@ -2,15 +2,15 @@
  * The recipe behind locks, elections and semaphores. It is the one that etcd's Go client and its lock service use, so they all
  * exclude one another: each candidate creates a key with its lease, and the oldest keys go first.
  */
-import { concatBytes, decodeUtf8, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { type KeyValue, SortOrder, SortTarget } from '../../../rpc/wire/index.js';
-import type { Deadline } from '../engine/deadline.js';
-import { ConflictError, LeaseLostError } from '../errors.js';
-import type { ClientContext } from '../keys/context.js';
-import { encodeKey, type KeyRange, quoted, rangeOfKey, rangeOfPrefix } from '../keys/key.js';
-import type { Claim } from './claim.js';
-import { nextEvent } from './key-events.js';
-import type { Tenure } from './tenure.js';
+import { concatBytes, decodeUtf8, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { type KeyValue, SortOrder, SortTarget } from '../../../rpc/wire/index.ts';
+import type { Deadline } from '../engine/deadline.ts';
+import { ConflictError, LeaseLostError } from '../errors.ts';
+import type { ClientContext } from '../keys/context.ts';
+import { encodeKey, type KeyRange, quoted, rangeOfKey, rangeOfPrefix } from '../keys/key.ts';
+import type { Claim } from './claim.ts';
+import { nextEvent } from './key-events.ts';
+import type { Tenure } from './tenure.ts';
 
 export interface Line {
   /** The key of the new candidate. */

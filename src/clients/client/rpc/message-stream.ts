@@ -1,11 +1,11 @@
 /** A stream of typed messages as an async iterator. The server is held back while its messages are not taken. */
-import type { CallOptions } from '../engine/call-options.js';
-import type { Engine } from '../engine/engine.js';
-import type { StreamCall } from '../engine/stream-call.js';
-import { type EtcdError, withCallerStack } from '../errors.js';
-import { Queue } from '../queue.js';
-import type { Draft } from './draft.js';
-import type { Method } from './methods.js';
+import type { CallOptions } from '../engine/call-options.ts';
+import type { Engine } from '../engine/engine.ts';
+import type { StreamCall } from '../engine/stream-call.ts';
+import { type EtcdError, withCallerStack } from '../errors.ts';
+import { Queue } from '../queue.ts';
+import type { Draft } from './draft.ts';
+import type { Method } from './methods.ts';
 
 /** Messages taken ahead of the reader: enough to keep a connection busy. */
 const AHEAD_MAX = 16;

@@ -114,8 +114,8 @@ import {
   WatchesResponse,
   WatchRequest,
   WatchResponse,
-} from '../../../rpc/wire/index.js';
-import type { MethodTraits } from '../engine/call-options.js';
+} from '../../../rpc/wire/index.ts';
+import type { MethodTraits } from '../engine/call-options.ts';
 
 export interface Method<Q, A> extends MethodTraits {
   readonly request: MessageType<Q>;

@@ -2,13 +2,13 @@
  * Every RPC of etcd's v3 API as a function of typed messages. Requests are given by the fields that matter; the others
  * are at their defaults. Everything above is made of this.
  */
-import type { RangeRequest, RangeResponse } from '../../../rpc/wire/index.js';
-import type { CallOptions } from '../engine/call-options.js';
-import type { Engine } from '../engine/engine.js';
-import { withCallerStack } from '../errors.js';
-import { serializable } from '../json.js';
-import type { Draft } from './draft.js';
-import { type CheckCall, MessageStream } from './message-stream.js';
+import type { RangeRequest, RangeResponse } from '../../../rpc/wire/index.ts';
+import type { CallOptions } from '../engine/call-options.ts';
+import type { Engine } from '../engine/engine.ts';
+import { withCallerStack } from '../errors.ts';
+import { serializable } from '../json.ts';
+import type { Draft } from './draft.ts';
+import { type CheckCall, MessageStream } from './message-stream.ts';
 import {
   AUTH_METHODS,
   CLUSTER_METHODS,
@@ -26,7 +26,7 @@ import {
   RANGE_STREAM,
   SNAPSHOT,
   WATCH,
-} from './methods.js';
+} from './methods.ts';
 
 /** A method as a function. */
 export type Rpc<M> =

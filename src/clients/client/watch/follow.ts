@@ -3,19 +3,19 @@
  * revision to a later one. It survives lost connections. If the revisions that it has missed were compacted, or the
  * cluster was restored, it reads the keys again and compares them with its contents.
  */
-import { onAbort } from '../abort.js';
-import { OptionRules } from '../checks/options.js';
-import { checkValue, FUNCTION, MILLISECONDS, SIGNAL } from '../checks/values.js';
-import { Emitter } from '../emitter.js';
-import type { CallOptions } from '../engine/call-options.js';
-import { Deadline } from '../engine/deadline.js';
-import type { Engine } from '../engine/engine.js';
-import { backOffMs, retry, sleep } from '../engine/timers.js';
-import { CancelledError, EtcdError, hasReason, type InvalidValueError } from '../errors.js';
-import type { Entry } from '../keys/entry.js';
-import { RETRY_MS_MAX } from '../limits.js';
-import { type Difference, type Step, StepReader, type Wait } from './steps.js';
-import type { Revision, Watch, WatchObserver } from './watch.js';
+import { onAbort } from '../abort.ts';
+import { OptionRules } from '../checks/options.ts';
+import { checkValue, FUNCTION, MILLISECONDS, SIGNAL } from '../checks/values.ts';
+import { Emitter } from '../emitter.ts';
+import type { CallOptions } from '../engine/call-options.ts';
+import { Deadline } from '../engine/deadline.ts';
+import type { Engine } from '../engine/engine.ts';
+import { backOffMs, retry, sleep } from '../engine/timers.ts';
+import { CancelledError, EtcdError, hasReason, type InvalidValueError } from '../errors.ts';
+import type { Entry } from '../keys/entry.ts';
+import { RETRY_MS_MAX } from '../limits.ts';
+import { type Difference, type Step, StepReader, type Wait } from './steps.ts';
+import type { Revision, Watch, WatchObserver } from './watch.ts';
 
 const INSPECT = Symbol.for('nodejs.util.inspect.custom');
 const UNTIL_OPTIONS = new OptionRules({ signal: SIGNAL, timeoutMs: MILLISECONDS });

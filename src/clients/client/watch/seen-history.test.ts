@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Event, KeyValue, RangeResponse, ResponseHeader } from '../../../rpc/wire/index.js';
-import { CompactedError } from '../errors.js';
-import { SeenHistory } from './seen-history.js';
+import { Event, KeyValue, RangeResponse, ResponseHeader } from '../../../rpc/wire/index.ts';
+import { CompactedError } from '../errors.ts';
+import { SeenHistory } from './seen-history.ts';
 
 const KEY = Uint8Array.of(1);
 const at = (clusterId: bigint, revision: number) => ResponseHeader.create({ clusterId, revision });

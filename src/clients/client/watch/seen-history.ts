@@ -3,7 +3,7 @@
  * To notice that, a watcher remembers how far the cluster had got. Only what the cluster has reported counts, because a
  * watch may start at a future revision.
  */
-import { equalBytes, Status } from '../../../base/stdx/index.js';
+import { equalBytes, Status } from '../../../base/stdx/index.ts';
 import {
   type Event,
   EventType,
@@ -11,8 +11,8 @@ import {
   type RangeRequest,
   type RangeResponse,
   type ResponseHeader,
-} from '../../../rpc/wire/index.js';
-import { EtcdError, isTransient } from '../errors.js';
+} from '../../../rpc/wire/index.ts';
+import { EtcdError, isTransient } from '../errors.ts';
 
 export type Position = Pick<ResponseHeader, 'clusterId' | 'revision'>;
 

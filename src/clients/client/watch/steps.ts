@@ -1,7 +1,7 @@
 /** The updates of a followed map, queued for one reader. */
-import type { Entry } from '../keys/entry.js';
-import { FOLLOW_STEPS_MAX } from '../limits.js';
-import { Queue } from '../queue.js';
+import type { Entry } from '../keys/entry.ts';
+import { FOLLOW_STEPS_MAX } from '../limits.ts';
+import { Queue } from '../queue.ts';
 
 /** A key before and after a change. An entry is undefined where the key does not exist. */
 export interface Difference<V> {

@@ -2,8 +2,8 @@
  * All watches of a client over one stream. When the stream breaks, each watch goes on at another member with the revision
  * after the last one that was delivered whole, so that none is lost and none comes twice.
  */
-import type { Timer } from '../../../base/platform/index.js';
-import { EMPTY_BYTES, Status } from '../../../base/stdx/index.js';
+import type { Timer } from '../../../base/platform/index.ts';
+import { EMPTY_BYTES, Status } from '../../../base/stdx/index.ts';
 import {
   type Event,
   type RangeRequest,
@@ -11,16 +11,16 @@ import {
   type WatchCreateRequest,
   WatchRequest,
   WatchResponse,
-} from '../../../rpc/wire/index.js';
-import { onAbort } from '../abort.js';
-import type { Engine } from '../engine/engine.js';
-import type { StreamCall } from '../engine/stream-call.js';
-import { backOffMs, retry } from '../engine/timers.js';
-import { CompactedError, EtcdError, isTransient } from '../errors.js';
-import { type ErrorReason, reasonOf } from '../reasons.js';
-import { KV_METHODS, WATCH } from '../rpc/methods.js';
-import { callMethod } from '../rpc/rpc.js';
-import { type HistoryChange, SeenHistory } from './seen-history.js';
+} from '../../../rpc/wire/index.ts';
+import { onAbort } from '../abort.ts';
+import type { Engine } from '../engine/engine.ts';
+import type { StreamCall } from '../engine/stream-call.ts';
+import { backOffMs, retry } from '../engine/timers.ts';
+import { CompactedError, EtcdError, isTransient } from '../errors.ts';
+import { type ErrorReason, reasonOf } from '../reasons.ts';
+import { KV_METHODS, WATCH } from '../rpc/methods.ts';
+import { callMethod } from '../rpc/rpc.ts';
+import { type HistoryChange, SeenHistory } from './seen-history.ts';
 
 /** A client that connected before auth was enabled has no token, and gets `USER_EMPTY`. */
 const NEEDS_LOGIN: readonly ErrorReason[] = ['INVALID_AUTH_TOKEN', 'AUTH_OLD_REVISION', 'USER_EMPTY'];

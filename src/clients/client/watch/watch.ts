@@ -1,14 +1,14 @@
 /** Changes of keys as an async iterator. */
-import { type Event, EventType } from '../../../rpc/wire/index.js';
-import { interruptible, onAbort } from '../abort.js';
-import type { Engine } from '../engine/engine.js';
-import { CancelledError, type EtcdError, withCallerStack } from '../errors.js';
-import { isPromise } from '../keys/codec.js';
-import type { Entry, EntryReader } from '../keys/entry.js';
-import { decodeKey } from '../keys/key.js';
-import { WATCH_EVENTS_MAX } from '../limits.js';
-import { Queue } from '../queue.js';
-import type { Watcher, WatchHub, WatchSink, WatchSpec } from './watch-hub.js';
+import { type Event, EventType } from '../../../rpc/wire/index.ts';
+import { interruptible, onAbort } from '../abort.ts';
+import type { Engine } from '../engine/engine.ts';
+import { CancelledError, type EtcdError, withCallerStack } from '../errors.ts';
+import { isPromise } from '../keys/codec.ts';
+import type { Entry, EntryReader } from '../keys/entry.ts';
+import { decodeKey } from '../keys/key.ts';
+import { WATCH_EVENTS_MAX } from '../limits.ts';
+import { Queue } from '../queue.ts';
+import type { Watcher, WatchHub, WatchSink, WatchSpec } from './watch-hub.ts';
 
 interface WatchParts {
   readonly engine: Engine;

@@ -1,12 +1,12 @@
 /** A transaction: comparisons, what is done if they all hold, and what if not. */
-import type { CallOptions } from '../call-options.js';
-import type { KeyPrefix } from '../key-prefix.js';
-import { CompareResult, CompareTarget } from '../messages/enums.js';
-import type { ICompare, IRequestOp, ITxnResponse } from '../messages/kv.js';
-import { toBuffer } from '../range.js';
-import type { KVClient } from '../rpc/kv-client.js';
-import { assertWithin } from './names.js';
-import type { IOperation } from './operation.js';
+import type { CallOptions } from '../call-options.ts';
+import type { KeyPrefix } from '../key-prefix.ts';
+import { CompareResult, CompareTarget } from '../messages/enums.ts';
+import type { ICompare, IRequestOp, ITxnResponse } from '../messages/kv.ts';
+import { toBuffer } from '../range.ts';
+import type { KVClient } from '../rpc/kv-client.ts';
+import { assertWithin } from './names.ts';
+import type { IOperation } from './operation.ts';
 
 export const comparator = {
   '==': CompareResult.Equal,

@@ -1,12 +1,12 @@
 /** Deletes keys. */
-import type { CallOptions } from '../call-options.js';
-import type { KeyPrefix } from '../key-prefix.js';
-import type { IKeyValue } from '../messages/common.js';
-import type { IDeleteRangeRequest, IDeleteRangeResponse, IRequestOp } from '../messages/kv.js';
-import { type Rangable, Range, toBuffer, ZERO_KEY } from '../range.js';
-import type { KVClient } from '../rpc/kv-client.js';
-import type { IOperation } from './operation.js';
-import { Thenable } from './thenable.js';
+import type { CallOptions } from '../call-options.ts';
+import type { KeyPrefix } from '../key-prefix.ts';
+import type { IKeyValue } from '../messages/common.ts';
+import type { IDeleteRangeRequest, IDeleteRangeResponse, IRequestOp } from '../messages/kv.ts';
+import { type Rangable, Range, toBuffer, ZERO_KEY } from '../range.ts';
+import type { KVClient } from '../rpc/kv-client.ts';
+import type { IOperation } from './operation.ts';
+import { Thenable } from './thenable.ts';
 
 export class DeleteBuilder extends Thenable<IDeleteRangeResponse> implements IOperation {
   readonly #kv: KVClient;

@@ -1,11 +1,11 @@
 /** Reads many keys. */
-import type { KeyPrefix } from '../key-prefix.js';
-import { SortOrder, SortTarget } from '../messages/enums.js';
-import type { IRangeRequest, IRangeResponse } from '../messages/kv.js';
-import { type Rangable, Range, ZERO_KEY } from '../range.js';
-import type { KVClient } from '../rpc/kv-client.js';
-import { assertWithin } from './names.js';
-import { RangeBuilder } from './range-builder.js';
+import type { KeyPrefix } from '../key-prefix.ts';
+import { SortOrder, SortTarget } from '../messages/enums.ts';
+import type { IRangeRequest, IRangeResponse } from '../messages/kv.ts';
+import { type Rangable, Range, ZERO_KEY } from '../range.ts';
+import type { KVClient } from '../rpc/kv-client.ts';
+import { assertWithin } from './names.ts';
+import { RangeBuilder } from './range-builder.ts';
 
 export class MultiRangeBuilder extends RangeBuilder<{ [key: string]: string }> {
   /** Selects all keys by default. */

@@ -1,4 +1,4 @@
-import type { IRequestOp } from '../messages/kv.js';
+import type { IRequestOp } from '../messages/kv.ts';
 
 /** An operation in a transaction. */
 export interface IOperation {

@@ -1,12 +1,12 @@
 /** Writes a key. */
-import type { CallOptions } from '../call-options.js';
-import type { KeyPrefix } from '../key-prefix.js';
-import type { IKeyValue, IResponseHeader } from '../messages/common.js';
-import type { IPutRequest, IPutResponse, IRequestOp } from '../messages/kv.js';
-import { toBuffer } from '../range.js';
-import type { KVClient } from '../rpc/kv-client.js';
-import type { IOperation } from './operation.js';
-import { Thenable } from './thenable.js';
+import type { CallOptions } from '../call-options.ts';
+import type { KeyPrefix } from '../key-prefix.ts';
+import type { IKeyValue, IResponseHeader } from '../messages/common.ts';
+import type { IPutRequest, IPutResponse, IRequestOp } from '../messages/kv.ts';
+import { toBuffer } from '../range.ts';
+import type { KVClient } from '../rpc/kv-client.ts';
+import type { IOperation } from './operation.ts';
+import { Thenable } from './thenable.ts';
 
 export class PutBuilder extends Thenable<IPutResponse> implements IOperation {
   readonly #kv: KVClient;

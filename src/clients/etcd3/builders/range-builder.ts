@@ -1,10 +1,10 @@
 /** The common part of reads of one key and of many. */
-import type { CallOptions } from '../call-options.js';
-import type { KeyPrefix } from '../key-prefix.js';
-import type { IRangeRequest, IRangeResponse, IRequestOp } from '../messages/kv.js';
-import type { KVClient } from '../rpc/kv-client.js';
-import type { IOperation } from './operation.js';
-import { Thenable } from './thenable.js';
+import type { CallOptions } from '../call-options.ts';
+import type { KeyPrefix } from '../key-prefix.ts';
+import type { IRangeRequest, IRangeResponse, IRequestOp } from '../messages/kv.ts';
+import type { KVClient } from '../rpc/kv-client.ts';
+import type { IOperation } from './operation.ts';
+import { Thenable } from './thenable.ts';
 
 export abstract class RangeBuilder<T> extends Thenable<T> implements IOperation {
   protected readonly kv: KVClient;

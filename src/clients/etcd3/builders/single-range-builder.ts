@@ -1,8 +1,8 @@
 /** Reads one key. */
-import type { KeyPrefix } from '../key-prefix.js';
-import { toBuffer } from '../range.js';
-import type { KVClient } from '../rpc/kv-client.js';
-import { RangeBuilder } from './range-builder.js';
+import type { KeyPrefix } from '../key-prefix.ts';
+import { toBuffer } from '../range.ts';
+import type { KVClient } from '../rpc/kv-client.ts';
+import { RangeBuilder } from './range-builder.ts';
 
 export class SingleRangeBuilder extends RangeBuilder<string | null> {
   constructor(kv: KVClient, namespace: KeyPrefix, key: string | Buffer) {

@@ -1,11 +1,11 @@
 /** Says what is to be watched. */
-import { onAbort } from '../../client/index.js';
-import { Watcher } from '../coordination/watcher.js';
-import { ClientClosedError } from '../errors.js';
-import { FilterType } from '../messages/enums.js';
-import type { IWatchCreateRequest } from '../messages/watch.js';
-import { type Rangable, Range, toBuffer } from '../range.js';
-import type { Scope } from '../scope.js';
+import { onAbort } from '../../client/index.ts';
+import { Watcher } from '../coordination/watcher.ts';
+import { ClientClosedError } from '../errors.ts';
+import { FilterType } from '../messages/enums.ts';
+import type { IWatchCreateRequest } from '../messages/watch.ts';
+import { type Rangable, Range, toBuffer } from '../range.ts';
+import type { Scope } from '../scope.ts';
 
 type OperationName = 'put' | 'delete';
 

@@ -1,17 +1,17 @@
 /** A candidate of an election: it leads while its key is the oldest. */
 
 import { EventEmitter } from 'node:events';
-import { isTransient, retry } from '../../client/index.js';
-import { ComparatorBuilder } from '../builders/comparator-builder.js';
-import { MultiRangeBuilder } from '../builders/multi-range-builder.js';
-import { PutBuilder } from '../builders/put-builder.js';
-import { SingleRangeBuilder } from '../builders/single-range-builder.js';
-import { WatchBuilder } from '../builders/watch-builder.js';
-import { NotCampaigningError } from '../errors.js';
-import { toBuffer } from '../range.js';
-import type { Scope } from '../scope.js';
-import { Lease } from './lease.js';
-import type { Watcher } from './watcher.js';
+import { isTransient, retry } from '../../client/index.ts';
+import { ComparatorBuilder } from '../builders/comparator-builder.ts';
+import { MultiRangeBuilder } from '../builders/multi-range-builder.ts';
+import { PutBuilder } from '../builders/put-builder.ts';
+import { SingleRangeBuilder } from '../builders/single-range-builder.ts';
+import { WatchBuilder } from '../builders/watch-builder.ts';
+import { NotCampaigningError } from '../errors.ts';
+import { toBuffer } from '../range.ts';
+import type { Scope } from '../scope.ts';
+import { Lease } from './lease.ts';
+import type { Watcher } from './watcher.ts';
 
 interface CampaignEvents {
   elected: [];

@@ -1,11 +1,11 @@
 /** The leader of an election, as it changes. */
 import { EventEmitter } from 'node:events';
-import { MultiRangeBuilder } from '../builders/multi-range-builder.js';
-import { WatchBuilder } from '../builders/watch-builder.js';
-import type { IKeyValue } from '../messages/common.js';
-import type { IWatchResponse } from '../messages/watch.js';
-import type { Scope } from '../scope.js';
-import type { Watcher } from './watcher.js';
+import { MultiRangeBuilder } from '../builders/multi-range-builder.ts';
+import { WatchBuilder } from '../builders/watch-builder.ts';
+import type { IKeyValue } from '../messages/common.ts';
+import type { IWatchResponse } from '../messages/watch.ts';
+import type { Scope } from '../scope.ts';
+import type { Watcher } from './watcher.ts';
 
 interface ObserverEvents {
   /** The leader proclaims something else, or another one leads; undefined: there is none. */

@@ -1,8 +1,8 @@
 /** Elections: one of the candidates leads. */
-import { MultiRangeBuilder } from '../builders/multi-range-builder.js';
-import { inside, type Scope } from '../scope.js';
-import { Campaign } from './campaign.js';
-import { ElectionObserver, isNested } from './election-observer.js';
+import { MultiRangeBuilder } from '../builders/multi-range-builder.ts';
+import { inside, type Scope } from '../scope.ts';
+import { Campaign } from './campaign.ts';
+import { ElectionObserver, isNested } from './election-observer.ts';
 
 const TTL_DEFAULT = 60;
 

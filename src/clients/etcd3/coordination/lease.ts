@@ -1,22 +1,22 @@
 /** A lease as an event emitter, kept alive until it is revoked or released. */
 import { EventEmitter } from 'node:events';
-import type { Timer } from '../../../base/platform/index.js';
-import { LeaseKeepAliveResponse } from '../../../rpc/wire/index.js';
-import { leaseTime, onAbort, type Renewed, type EtcdError as RequestError } from '../../client/index.js';
-import { PutBuilder } from '../builders/put-builder.js';
-import type { CallOptions } from '../call-options.js';
+import type { Timer } from '../../../base/platform/index.ts';
+import { LeaseKeepAliveResponse } from '../../../rpc/wire/index.ts';
+import { leaseTime, onAbort, type Renewed, type EtcdError as RequestError } from '../../client/index.ts';
+import { PutBuilder } from '../builders/put-builder.ts';
+import type { CallOptions } from '../call-options.ts';
 import {
   ClientClosedError,
   EtcdLeaseInvalidError,
   errorOf,
   GRPCDeadlineExceededError,
   GRPCUnavailableError,
-} from '../errors.js';
-import { LeaseState } from '../messages/enums.js';
-import type { ILeaseKeepAliveResponse } from '../messages/lease.js';
-import { KVClient } from '../rpc/kv-client.js';
-import { plainOf } from '../rpc/plain-messages.js';
-import type { Scope } from '../scope.js';
+} from '../errors.ts';
+import { LeaseState } from '../messages/enums.ts';
+import type { ILeaseKeepAliveResponse } from '../messages/lease.ts';
+import { KVClient } from '../rpc/kv-client.ts';
+import { plainOf } from '../rpc/plain-messages.ts';
+import type { Scope } from '../scope.ts';
 
 export interface ILeaseOptions extends CallOptions {
   /** Default: true. */

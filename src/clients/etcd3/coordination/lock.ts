@@ -1,10 +1,10 @@
 /** A lock: a key that only its holder may create, and that ends with the holder's lease. */
-import { ComparatorBuilder } from '../builders/comparator-builder.js';
-import { PutBuilder } from '../builders/put-builder.js';
-import type { CallOptions } from '../call-options.js';
-import { EtcdLockFailedError } from '../errors.js';
-import type { Scope } from '../scope.js';
-import { Lease } from './lease.js';
+import { ComparatorBuilder } from '../builders/comparator-builder.ts';
+import { PutBuilder } from '../builders/put-builder.ts';
+import type { CallOptions } from '../call-options.ts';
+import { EtcdLockFailedError } from '../errors.ts';
+import type { Scope } from '../scope.ts';
+import { Lease } from './lease.ts';
 
 const TTL_DEFAULT = 30;
 

@@ -1,13 +1,13 @@
 /** Changes of keys as events. Losses of the connection are made good: nothing is missed, and nothing comes twice. */
 import { EventEmitter } from 'node:events';
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { type Event, type ResponseHeader, WatchResponse } from '../../../rpc/wire/index.js';
-import type { EtcdError as RequestError, Watcher as Subscription, WatchSink } from '../../client/index.js';
-import { castGrpcErrorMessage, errorOf } from '../errors.js';
-import type { IKeyValue } from '../messages/common.js';
-import type { IWatchCreateRequest, IWatchResponse } from '../messages/watch.js';
-import { plainOf } from '../rpc/plain-messages.js';
-import type { Scope } from '../scope.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { type Event, type ResponseHeader, WatchResponse } from '../../../rpc/wire/index.ts';
+import type { EtcdError as RequestError, Watcher as Subscription, WatchSink } from '../../client/index.ts';
+import { castGrpcErrorMessage, errorOf } from '../errors.ts';
+import type { IKeyValue } from '../messages/common.ts';
+import type { IWatchCreateRequest, IWatchResponse } from '../messages/watch.ts';
+import { plainOf } from '../rpc/plain-messages.ts';
+import type { Scope } from '../scope.ts';
 
 interface WatcherEvents {
   connecting: [request: IWatchCreateRequest];

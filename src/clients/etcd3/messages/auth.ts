@@ -1,6 +1,6 @@
 /** Messages of the service Auth. Fields are named as in the protocol; 64-bit numbers are text in answers. */
-import type { IResponseHeader } from './common.js';
-import type { Permission } from './enums.js';
+import type { IResponseHeader } from './common.ts';
+import type { Permission } from './enums.ts';
 
 export interface IUserAddOptions {
   no_password?: boolean;

@@ -1,5 +1,5 @@
 /** Messages of the service Cluster. Fields are named as in the protocol; 64-bit numbers are text in answers. */
-import type { IResponseHeader } from './common.js';
+import type { IResponseHeader } from './common.ts';
 
 export interface IMember {
   ID: string;

@@ -1,6 +1,6 @@
 /** Messages of the service KV. Fields are named as in the protocol; 64-bit numbers are text in answers. */
-import type { IKeyValue, IResponseHeader } from './common.js';
-import type { CompareResult, CompareTarget, SortOrder, SortTarget } from './enums.js';
+import type { IKeyValue, IResponseHeader } from './common.ts';
+import type { CompareResult, CompareTarget, SortOrder, SortTarget } from './enums.ts';
 
 export interface IRangeRequest {
   key?: Buffer;

@@ -1,6 +1,6 @@
 /** Messages of the service Maintenance. Fields are named as in the protocol; 64-bit numbers are text in answers. */
-import type { IResponseHeader } from './common.js';
-import type { AlarmAction, AlarmType, DowngradeAction } from './enums.js';
+import type { IResponseHeader } from './common.ts';
+import type { AlarmAction, AlarmType, DowngradeAction } from './enums.ts';
 
 export interface IAlarmRequest {
   action?: AlarmAction | keyof typeof AlarmAction;

@@ -1,6 +1,6 @@
 /** Messages of the service Watch. Fields are named as in the protocol; 64-bit numbers are text in answers. */
-import type { IKeyValue, IResponseHeader } from './common.js';
-import type { EventType, FilterType } from './enums.js';
+import type { IKeyValue, IResponseHeader } from './common.ts';
+import type { EventType, FilterType } from './enums.ts';
 
 export interface IWatchCreateRequest {
   key?: Buffer;

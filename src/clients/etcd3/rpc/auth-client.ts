@@ -1,5 +1,5 @@
 /** The service Auth by its messages. */
-import type { CallOptions } from '../call-options.js';
+import type { CallOptions } from '../call-options.ts';
 import type {
   IAuthDisableResponse,
   IAuthEnableResponse,
@@ -30,8 +30,8 @@ import type {
   IAuthUserListResponse,
   IAuthUserRevokeRoleRequest,
   IAuthUserRevokeRoleResponse,
-} from '../messages/auth.js';
-import type { ICallable } from './connections.js';
+} from '../messages/auth.ts';
+import type { ICallable } from './connections.ts';
 
 export class AuthClient {
   readonly #client: ICallable;

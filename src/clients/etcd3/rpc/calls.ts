@@ -1,9 +1,9 @@
 /** Every call by service and method, with what it takes. */
-import type * as Auth from '../messages/auth.js';
-import type * as Cluster from '../messages/cluster.js';
-import type * as Kv from '../messages/kv.js';
-import type * as Lease from '../messages/lease.js';
-import type * as Maintenance from '../messages/maintenance.js';
+import type * as Auth from '../messages/auth.ts';
+import type * as Cluster from '../messages/cluster.ts';
+import type * as Kv from '../messages/kv.ts';
+import type * as Lease from '../messages/lease.ts';
+import type * as Maintenance from '../messages/maintenance.ts';
 
 /** Takes no message. */
 type Nothing = undefined;

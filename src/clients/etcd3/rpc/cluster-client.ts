@@ -1,5 +1,5 @@
 /** The service Cluster by its messages. */
-import type { CallOptions } from '../call-options.js';
+import type { CallOptions } from '../call-options.ts';
 import type {
   IMemberAddRequest,
   IMemberAddResponse,
@@ -11,8 +11,8 @@ import type {
   IMemberRemoveResponse,
   IMemberUpdateRequest,
   IMemberUpdateResponse,
-} from '../messages/cluster.js';
-import type { ICallable } from './connections.js';
+} from '../messages/cluster.ts';
+import type { ICallable } from './connections.ts';
 
 export class ClusterClient {
   readonly #client: ICallable;

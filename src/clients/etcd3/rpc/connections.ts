@@ -1,12 +1,12 @@
 /** Calls by name, to the servers or to what stands in for them. */
-import type { Engine } from '../../client/index.js';
-import { type CallOptions, type CallOptionsFactory, mergeCallOptions } from '../call-options.js';
-import { ClientClosedError, errorOf, GRPCDeadlineExceededError } from '../errors.js';
-import type { IOptions, IPolicy } from '../options.js';
-import type { CallContext, ServiceName } from './calls.js';
-import { type IDuplexStream, MessageChannel } from './message-channel.js';
-import { methodOf } from './methods.js';
-import { plainOf, recordOf } from './plain-messages.js';
+import type { Engine } from '../../client/index.ts';
+import { type CallOptions, type CallOptionsFactory, mergeCallOptions } from '../call-options.ts';
+import { ClientClosedError, errorOf, GRPCDeadlineExceededError } from '../errors.ts';
+import type { IOptions, IPolicy } from '../options.ts';
+import type { CallContext, ServiceName } from './calls.ts';
+import { type IDuplexStream, MessageChannel } from './message-channel.ts';
+import { methodOf } from './methods.ts';
+import { plainOf, recordOf } from './plain-messages.ts';
 
 /** Something that executes calls: a client or a mock. */
 export interface ICallable<_T = unknown> {

@@ -1,5 +1,5 @@
 /** The service KV by its messages. */
-import type { CallOptions } from '../call-options.js';
+import type { CallOptions } from '../call-options.ts';
 import type {
   ICompactionRequest,
   ICompactionResponse,
@@ -11,8 +11,8 @@ import type {
   IRangeResponse,
   ITxnRequest,
   ITxnResponse,
-} from '../messages/kv.js';
-import type { ICallable } from './connections.js';
+} from '../messages/kv.ts';
+import type { ICallable } from './connections.ts';
 
 export class KVClient {
   readonly #client: ICallable;

@@ -1,5 +1,5 @@
 /** The service Lease by its messages. */
-import type { CallOptions } from '../call-options.js';
+import type { CallOptions } from '../call-options.ts';
 import type {
   ILeaseGrantRequest,
   ILeaseGrantResponse,
@@ -10,10 +10,10 @@ import type {
   ILeaseRevokeResponse,
   ILeaseTimeToLiveRequest,
   ILeaseTimeToLiveResponse,
-} from '../messages/lease.js';
-import type { ICallable } from './connections.js';
-import type { IDuplexStream } from './message-channel.js';
-import { openStream } from './open-stream.js';
+} from '../messages/lease.ts';
+import type { ICallable } from './connections.ts';
+import type { IDuplexStream } from './message-channel.ts';
+import { openStream } from './open-stream.ts';
 
 export class LeaseClient {
   readonly #client: ICallable;

@@ -1,5 +1,5 @@
 /** The service Maintenance by its messages. */
-import type { CallOptions } from '../call-options.js';
+import type { CallOptions } from '../call-options.ts';
 import type {
   IAlarmRequest,
   IAlarmResponse,
@@ -13,10 +13,10 @@ import type {
   IMoveLeaderResponse,
   ISnapshotResponse,
   IStatusResponse,
-} from '../messages/maintenance.js';
-import type { ICallable } from './connections.js';
-import type { IDuplexStream, IResponseStream } from './message-channel.js';
-import { openStream } from './open-stream.js';
+} from '../messages/maintenance.ts';
+import type { ICallable } from './connections.ts';
+import type { IDuplexStream, IResponseStream } from './message-channel.ts';
+import { openStream } from './open-stream.ts';
 
 export class MaintenanceClient {
   readonly #client: ICallable;

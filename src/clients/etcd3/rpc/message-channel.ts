@@ -1,9 +1,9 @@
 /** A stream of messages as an event emitter: `data`, then `status` and `end`, or `error`. */
 import { EventEmitter } from 'node:events';
-import { Status } from '../../../base/stdx/index.js';
-import type { Engine, Method, StreamCall } from '../../client/index.js';
-import { errorOf } from '../errors.js';
-import { plainOf, recordOf } from './plain-messages.js';
+import { Status } from '../../../base/stdx/index.ts';
+import type { Engine, Method, StreamCall } from '../../client/index.ts';
+import { errorOf } from '../errors.ts';
+import { plainOf, recordOf } from './plain-messages.ts';
 
 export interface IResponseStream<T> {
   on(event: 'data', fn: (item: T) => void): this;

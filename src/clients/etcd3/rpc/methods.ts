@@ -9,8 +9,8 @@ import {
   type Method,
   SNAPSHOT,
   WATCH,
-} from '../../client/index.js';
-import { ClientRuntimeError } from '../errors.js';
+} from '../../client/index.ts';
+import { ClientRuntimeError } from '../errors.ts';
 
 type AnyMethod = Method<object, object>;
 

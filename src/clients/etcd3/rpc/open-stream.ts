@@ -1,8 +1,8 @@
-import type { CallOptions } from '../call-options.js';
-import { ClientRuntimeError } from '../errors.js';
-import type { ServiceName } from './calls.js';
-import type { ICallable } from './connections.js';
-import type { IDuplexStream } from './message-channel.js';
+import type { CallOptions } from '../call-options.ts';
+import { ClientRuntimeError } from '../errors.ts';
+import type { ServiceName } from './calls.ts';
+import type { ICallable } from './connections.ts';
+import type { IDuplexStream } from './message-channel.ts';
 
 /** A stream of what can make streams: a mock may be of single calls only. */
 export function openStream(

@@ -2,7 +2,7 @@
  * The API's messages as callers of this package know them: fields by their names in the protocol, 64-bit numbers as text,
  * enumerations by name, bytes as buffers, and null for a message that is not there.
  */
-import { Kind, type MessageCodec, type MessageField, type MessageType } from '../../../rpc/wire/index.js';
+import { Kind, type MessageCodec, type MessageField, type MessageType } from '../../../rpc/wire/index.ts';
 
 type Rec = Record<string, unknown>;
 

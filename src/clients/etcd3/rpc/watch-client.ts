@@ -1,9 +1,9 @@
 /** The service Watch by its messages. */
-import type { CallOptions } from '../call-options.js';
-import type { IWatchRequest, IWatchResponse } from '../messages/watch.js';
-import type { ICallable } from './connections.js';
-import type { IDuplexStream } from './message-channel.js';
-import { openStream } from './open-stream.js';
+import type { CallOptions } from '../call-options.ts';
+import type { IWatchRequest, IWatchResponse } from '../messages/watch.ts';
+import type { ICallable } from './connections.ts';
+import type { IDuplexStream } from './message-channel.ts';
+import { openStream } from './open-stream.ts';
 
 export class WatchClient {
   readonly #client: ICallable;

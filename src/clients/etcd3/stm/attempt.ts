@@ -1,16 +1,16 @@
 /** One run of a software transaction: reads are remembered to be compared, writes wait for the end. */
-import type { CallOptions } from '../call-options.js';
-import { CompareResult, CompareTarget, Isolation } from '../messages/enums.js';
+import type { CallOptions } from '../call-options.ts';
+import { CompareResult, CompareTarget, Isolation } from '../messages/enums.ts';
 import type {
   ICompare,
   IDeleteRangeRequest,
   IPutRequest,
   IRangeRequest,
   IRangeResponse,
-} from '../messages/kv.js';
-import type { ICallable } from '../rpc/connections.js';
-import type { KVClient } from '../rpc/kv-client.js';
-import { WriteSet } from './write-set.js';
+} from '../messages/kv.ts';
+import type { ICallable } from '../rpc/connections.ts';
+import type { KVClient } from '../rpc/kv-client.ts';
+import { WriteSet } from './write-set.ts';
 
 const NOT_IN_READS = [
   'revision',

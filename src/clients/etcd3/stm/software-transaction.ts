@@ -1,14 +1,14 @@
 /** A function whose reads and writes are one step: it is run again if others came between. */
-import { DeleteBuilder } from '../builders/delete-builder.js';
-import { PutBuilder } from '../builders/put-builder.js';
-import { SingleRangeBuilder } from '../builders/single-range-builder.js';
-import type { CallOptions } from '../call-options.js';
-import { STMConflictError } from '../errors.js';
-import type { KeyPrefix } from '../key-prefix.js';
-import { Isolation } from '../messages/enums.js';
-import { toBuffer } from '../range.js';
-import { KVClient } from '../rpc/kv-client.js';
-import { Attempt } from './attempt.js';
+import { DeleteBuilder } from '../builders/delete-builder.ts';
+import { PutBuilder } from '../builders/put-builder.ts';
+import { SingleRangeBuilder } from '../builders/single-range-builder.ts';
+import type { CallOptions } from '../call-options.ts';
+import { STMConflictError } from '../errors.ts';
+import type { KeyPrefix } from '../key-prefix.ts';
+import { Isolation } from '../messages/enums.ts';
+import { toBuffer } from '../range.ts';
+import { KVClient } from '../rpc/kv-client.ts';
+import { Attempt } from './attempt.ts';
 
 export interface ISTMOptions {
   /** How often the function is retried after a conflict. Default: 3. */

@@ -1,6 +1,6 @@
 /** The writes of a software transaction, in a form that etcd takes: no key is touched twice. */
-import type { IDeleteRangeRequest, IPutRequest, IRequestOp } from '../messages/kv.js';
-import { Range, ZERO_KEY } from '../range.js';
+import type { IDeleteRangeRequest, IPutRequest, IRequestOp } from '../messages/kv.ts';
+import { Range, ZERO_KEY } from '../range.ts';
 
 export class WriteSet {
   readonly #puts = new Map<string, IPutRequest>();

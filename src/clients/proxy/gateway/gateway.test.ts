@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { MemoryStream } from '../../../../tests/support/fixtures/transport/memory-stream.js';
-import type { ByteStream } from '../../../base/platform/index.js';
-import { Gateway } from './gateway.js';
-import type { Target } from './targets.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { MemoryStream } from '../../../../tests/support/fixtures/transport/memory-stream.ts';
+import type { ByteStream } from '../../../base/platform/index.ts';
+import { Gateway } from './gateway.ts';
+import type { Target } from './targets.ts';
 
 const RETRY_MS = 1000;
 const target = (host: string): Target => ({ host, port: 2379, priority: 0, weight: 0 });

@@ -2,10 +2,10 @@
  * Forwards connections to a cluster's members unchanged, so protocol and TLS are between client and member.
  * An unreachable member is skipped, and retried periodically.
  */
-import type { ByteStream, Clock, LogSink, Random, Timer } from '../../../base/platform/index.js';
-import { joinStreams } from './join-streams.js';
-import { DIAL_TIMEOUT_MS } from './limits.js';
-import { type Target, Targets } from './targets.js';
+import type { ByteStream, Clock, LogSink, Random, Timer } from '../../../base/platform/index.ts';
+import { joinStreams } from './join-streams.ts';
+import { DIAL_TIMEOUT_MS } from './limits.ts';
+import { type Target, Targets } from './targets.ts';
 
 export interface GatewayOptions {
   readonly targets: readonly Target[];

@@ -1,5 +1,5 @@
 /** Pipes two connections into each other, with backpressure. */
-import type { ByteStream } from '../../../base/platform/index.js';
+import type { ByteStream } from '../../../base/platform/index.ts';
 
 /** When one closes, the other is closed after it has received the remaining data. */
 export function joinStreams(one: ByteStream, other: ByteStream, onClose: () => void): void {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import { type Target, Targets } from './targets.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { type Target, Targets } from './targets.ts';
 
 const target = (host: string, priority = 0, weight = 0): Target => ({ host, port: 1, priority, weight });
 const NONE: ReadonlySet<Target> = new Set();

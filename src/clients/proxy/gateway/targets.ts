@@ -1,5 +1,5 @@
 /** The members behind a gateway, and which of them the next connection goes to. */
-import type { Random } from '../../../base/platform/index.js';
+import type { Random } from '../../../base/platform/index.ts';
 
 export interface Target {
   readonly host: string;

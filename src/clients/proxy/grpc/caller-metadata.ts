@@ -1,7 +1,7 @@
 /** The caller's metadata that is forwarded to the members: its token, its requirements and its trace. */
-import type { Metadata, ServerCall } from '../../../rpc/transport/index.js';
-import { CONSISTENCY_METADATA } from '../../../rpc/wire/index.js';
-import { METADATA_CHARACTERS_MAX, METADATA_REMEMBERED_MAX } from './limits.js';
+import type { Metadata, ServerCall } from '../../../rpc/transport/index.ts';
+import { CONSISTENCY_METADATA } from '../../../rpc/wire/index.ts';
+import { METADATA_CHARACTERS_MAX, METADATA_REMEMBERED_MAX } from './limits.ts';
 
 const PASSED_ON = [
   'token',

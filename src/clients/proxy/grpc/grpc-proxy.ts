@@ -1,21 +1,21 @@
 /** The services of a proxy: every RPC of the API, passed on to the members behind it. */
-import { ByteReader, Status } from '../../../base/stdx/index.js';
-import type { MethodHandler, ServerCall, ServiceTable, StreamCall } from '../../../rpc/transport/index.js';
-import { type Refusal, RPC_METHODS, WRITE_PATHS } from '../../../rpc/wire/index.js';
-import { CallerMetadata } from './caller-metadata.js';
-import { JoinedRanges } from './calls/joined-ranges.js';
-import { LatestRevision, linearizable } from './calls/latest-revision.js';
-import { stateOf, traitsOf } from './calls/method-traits.js';
-import { StreamForward } from './calls/stream-forward.js';
-import { type ForwardedCall, replyWith, UnaryForward } from './calls/unary-forward.js';
-import { KeepAliveProxy } from './lease/keep-alive-proxy.js';
-import { refuseMalformed } from './malformed.js';
-import { Namespace } from './namespace/namespace.js';
-import { type Rewriters, rewritersOf, stripEvents } from './namespace/rewriters.js';
-import type { ProxyCounters } from './proxy-counters.js';
-import type { Upstream } from './upstream.js';
-import { EventBodies } from './watch/event-bodies.js';
-import { WatchProxy } from './watch/watch-proxy.js';
+import { ByteReader, Status } from '../../../base/stdx/index.ts';
+import type { MethodHandler, ServerCall, ServiceTable, StreamCall } from '../../../rpc/transport/index.ts';
+import { type Refusal, RPC_METHODS, WRITE_PATHS } from '../../../rpc/wire/index.ts';
+import { CallerMetadata } from './caller-metadata.ts';
+import { JoinedRanges } from './calls/joined-ranges.ts';
+import { LatestRevision, linearizable } from './calls/latest-revision.ts';
+import { stateOf, traitsOf } from './calls/method-traits.ts';
+import { StreamForward } from './calls/stream-forward.ts';
+import { type ForwardedCall, replyWith, UnaryForward } from './calls/unary-forward.ts';
+import { KeepAliveProxy } from './lease/keep-alive-proxy.ts';
+import { refuseMalformed } from './malformed.ts';
+import { Namespace } from './namespace/namespace.ts';
+import { type Rewriters, rewritersOf, stripEvents } from './namespace/rewriters.ts';
+import type { ProxyCounters } from './proxy-counters.ts';
+import type { Upstream } from './upstream.ts';
+import { EventBodies } from './watch/event-bodies.ts';
+import { WatchProxy } from './watch/watch-proxy.ts';
 
 export interface GrpcProxyOptions {
   /** Goes before all keys; empty for none. */

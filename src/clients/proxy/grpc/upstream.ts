@@ -1,9 +1,9 @@
 /** The members behind a proxy: picks one for a call, limits its time, and decides which failures to retry. */
 
-import type { Clock, LogSink } from '../../../base/platform/index.js';
-import { Status } from '../../../base/stdx/index.js';
-import { type Engine, isMemberUnfit, type Link, nextStep, reasonOf } from '../../client/index.js';
-import { RETRY_MS_MAX, RETRY_MS_MIN, WAIT_MS } from './limits.js';
+import type { Clock, LogSink } from '../../../base/platform/index.ts';
+import { Status } from '../../../base/stdx/index.ts';
+import { type Engine, isMemberUnfit, type Link, nextStep, reasonOf } from '../../client/index.ts';
+import { RETRY_MS_MAX, RETRY_MS_MIN, WAIT_MS } from './limits.ts';
 
 /** How a call ended. */
 export interface Outcome {

@@ -1,5 +1,5 @@
 /** The flags of the audit log. */
-import type { BACKUP_FLAGS } from './backup-flags.js';
+import type { BACKUP_FLAGS } from './backup-flags.ts';
 
 export const AUDIT_FLAGS: typeof BACKUP_FLAGS = [
   [

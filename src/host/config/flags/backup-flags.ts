@@ -1,5 +1,5 @@
 /** The flags for continuous backup, and for starting from an archive. */
-import type { FlagKind } from '../../../base/flags/go-flags.js';
+import type { FlagKind } from '../../../base/flags/go-flags.ts';
 
 export const BACKUP_FLAGS: readonly (readonly [
   name: string,

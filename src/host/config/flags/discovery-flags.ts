@@ -1,5 +1,5 @@
 /** The flags with which a new member finds its cluster. */
-import type { Row } from './row.js';
+import type { Row } from './row.ts';
 
 export const DISCOVERY_FLAGS: readonly Row[] = [
   [

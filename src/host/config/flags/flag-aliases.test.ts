@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseFlags } from '../../../base/flags/go-flags.js';
-import { refusalOf } from '../../../base/flags/retired-flags.js';
-import { KNOWN_FLAGS, renameOldFlags } from './flag-aliases.js';
-import { SERVER_FLAGS } from './server-flags.js';
+import { parseFlags } from '../../../base/flags/go-flags.ts';
+import { refusalOf } from '../../../base/flags/retired-flags.ts';
+import { KNOWN_FLAGS, renameOldFlags } from './flag-aliases.ts';
+import { SERVER_FLAGS } from './server-flags.ts';
 
 const renamed = (...argv: string[]) => renameOldFlags(parseFlags(KNOWN_FLAGS, argv).given);
 

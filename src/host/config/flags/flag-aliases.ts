@@ -3,9 +3,9 @@
  * others have no successor (see `retired-flags.ts`). A command line, environment or file that uses them still starts a
  * member.
  */
-import type { FlagSpec, FlagValue } from '../../../base/flags/go-flags.js';
-import { RETIRED_FLAGS } from '../../../base/flags/retired-flags.js';
-import { SERVER_FLAGS } from './server-flags.js';
+import type { FlagSpec, FlagValue } from '../../../base/flags/go-flags.ts';
+import { RETIRED_FLAGS } from '../../../base/flags/retired-flags.ts';
+import { SERVER_FLAGS } from './server-flags.ts';
 
 const RENAMED: ReadonlyMap<string, string> = new Map([
   ...[

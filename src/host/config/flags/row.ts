@@ -1,4 +1,4 @@
-import type { FlagKind, FlagSpec } from '../../../base/flags/go-flags.js';
+import type { FlagKind, FlagSpec } from '../../../base/flags/go-flags.ts';
 
 export type Row = readonly [
   name: string,

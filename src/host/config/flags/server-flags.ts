@@ -1,9 +1,9 @@
 /** Every flag of etcd's server, with its default and whether Quoin acts on it today. */
-import type { FlagSpec } from '../../../base/flags/go-flags.js';
-import { AUDIT_FLAGS } from './audit-flags.js';
-import { BACKUP_FLAGS } from './backup-flags.js';
-import { DISCOVERY_FLAGS } from './discovery-flags.js';
-import type { Row } from './row.js';
+import type { FlagSpec } from '../../../base/flags/go-flags.ts';
+import { AUDIT_FLAGS } from './audit-flags.ts';
+import { BACKUP_FLAGS } from './backup-flags.ts';
+import { DISCOVERY_FLAGS } from './discovery-flags.ts';
+import type { Row } from './row.ts';
 
 const ROWS: readonly Row[] = [
   // Member, storage, raft

@@ -1,12 +1,12 @@
 /** Fills the database of a new cluster's member from a snapshot file, and raises its revision and its term. */
-import type { LogSink } from '../../../base/platform/index.js';
-import { REVISION_STEP } from '../../../member/backup/index.js';
-import { type FirstStart, raisedTerm } from '../../../member/lifecycle/index.js';
-import type { BoltFile } from '../../../store/bolt/index.js';
-import { importSnapshot, snapshotTerm } from '../../../store/formats/index.js';
-import type { Backend } from '../../../store/mvcc/index.js';
-import type { DataDir } from '../../../store/storage/index.js';
-import { FileLocalState } from '../../node/backup/local-state.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { REVISION_STEP } from '../../../member/backup/index.ts';
+import { type FirstStart, raisedTerm } from '../../../member/lifecycle/index.ts';
+import type { BoltFile } from '../../../store/bolt/index.ts';
+import { importSnapshot, snapshotTerm } from '../../../store/formats/index.ts';
+import type { Backend } from '../../../store/mvcc/index.ts';
+import type { DataDir } from '../../../store/storage/index.ts';
+import { FileLocalState } from '../../node/backup/local-state.ts';
 
 export interface FileImport {
   readonly folders: DataDir;

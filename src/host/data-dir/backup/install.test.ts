@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import type { FirstStart } from '../../../member/lifecycle/index.js';
-import type { DataDir } from '../../../store/storage/index.js';
-import { openDatabase } from '../database.js';
-import { installState } from './install.js';
+import { tempDir } from '../../../../tests/support/harness/temp-dir.ts';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import type { FirstStart } from '../../../member/lifecycle/index.ts';
+import type { DataDir } from '../../../store/storage/index.ts';
+import { openDatabase } from '../database.ts';
+import { installState } from './install.ts';
 
 test('an installation that is repeated raises the revision only once', async () => {
   const [replica, memberDir] = [join(tempDir('replica'), 'db'), join(tempDir('data'), 'member')];

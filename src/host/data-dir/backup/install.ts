@@ -1,12 +1,12 @@
 /** Makes a replayed state the data of a member of a new cluster. */
 import { existsSync } from 'node:fs';
-import type { Origin } from '../../../member/backup/index.js';
-import { type FirstStart, raisedTerm } from '../../../member/lifecycle/index.js';
-import { isRaisedTo, raiseRevision, writeAgreement, writeMembership } from '../../../store/formats/index.js';
-import type { DataDir } from '../../../store/storage/index.js';
-import { FileLocalState } from '../../node/backup/local-state.js';
-import { openDatabase } from '../database.js';
-import { installRestored } from '../restored-log.js';
+import type { Origin } from '../../../member/backup/index.ts';
+import { type FirstStart, raisedTerm } from '../../../member/lifecycle/index.ts';
+import { isRaisedTo, raiseRevision, writeAgreement, writeMembership } from '../../../store/formats/index.ts';
+import type { DataDir } from '../../../store/storage/index.ts';
+import { FileLocalState } from '../../node/backup/local-state.ts';
+import { openDatabase } from '../database.ts';
+import { installRestored } from '../restored-log.ts';
 
 /**
  * `databasePath` is a settled and closed replica on the disk of the data directory, and is moved there. The log is

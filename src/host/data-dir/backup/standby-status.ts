@@ -1,5 +1,5 @@
 /** What a running standby tells `quoinutl standby promote`, through a file in its directory. */
-import type { Point } from '../../../member/backup/index.js';
+import type { Point } from '../../../member/backup/index.ts';
 
 export interface StandbyStatus extends Omit<Point, 'index'> {
   readonly timeline: string;

@@ -3,10 +3,10 @@ import fs, { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
-import { isPresent, namesIn } from '../takeover/layout.js';
-import { FileCopies } from './file-copies.js';
-import { dataFilesOf, type Folders } from './files.js';
+import { tempDir } from '../../../../tests/support/harness/temp-dir.ts';
+import { isPresent, namesIn } from '../takeover/layout.ts';
+import { FileCopies } from './file-copies.ts';
+import { dataFilesOf, type Folders } from './files.ts';
 
 const NOTE = { reason: 'removed', wallTime: 5, history: 'ab', index: 7 };
 const DATA = ['1.wal', '2.wal', 'db', 'index', 'damaged', 'history'];

@@ -3,7 +3,7 @@
  * and needs no free disk space.
  */
 import { readFileSync } from 'node:fs';
-import type { CopyNote } from '../../../member/lifecycle/index.js';
+import type { CopyNote } from '../../../member/lifecycle/index.ts';
 
 export const NOTE_NAMES = {
   /** Nothing is decided, and the preserved directory has no data. */

@@ -4,8 +4,8 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { Copy } from '../../../member/lifecycle/index.js';
-import { isPresent } from '../takeover/layout.js';
+import type { Copy } from '../../../member/lifecycle/index.ts';
+import { isPresent } from '../takeover/layout.ts';
 import {
   bytesOf,
   dataFilesOf,
@@ -17,7 +17,7 @@ import {
   moveFile,
   preservedDatabase,
   unusedPath,
-} from './files.js';
+} from './files.ts';
 
 /** The names under which these two are listed. */
 export const OLD_SET_ASIDE = 'set-aside';

@@ -1,10 +1,10 @@
 /** Tells whose files a member's directories hold. Changes nothing. */
 import { lstatSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { BoltFile, CorruptBoltError } from '../../../store/bolt/index.js';
-import { isEtcdLogFile } from '../../../store/formats/index.js';
-import { FileBoltSource } from '../../node/fs/bolt-source.js';
-import { filesIn, MARK_FILE } from '../copies/files.js';
+import { BoltFile, CorruptBoltError } from '../../../store/bolt/index.ts';
+import { isEtcdLogFile } from '../../../store/formats/index.ts';
+import { FileBoltSource } from '../../node/fs/bolt-source.ts';
+import { filesIn, MARK_FILE } from '../copies/files.ts';
 import {
   DATABASE_DIR_IN_SNAP,
   DRAFT_NAME,
@@ -18,7 +18,7 @@ import {
   STAGED_DATABASE_NAME,
   STAGED_LOG_NAME,
   SWITCH_NAME,
-} from './layout.js';
+} from './layout.ts';
 
 /**
  * - `none`: no member, though perhaps the empty database that a failed start of etcd leaves.

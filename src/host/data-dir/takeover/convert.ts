@@ -1,13 +1,13 @@
 /** Writes Quoin's database and log from etcd's. */
 
-import type { Entry, HardState } from '../../../raft/index.js';
-import { type TakenLog, takeState } from '../../../store/formats/index.js';
-import { type ProtocolName, randomSalt, Wal } from '../../../store/storage/index.js';
-import { NODE_CRC32 } from '../../node/checksum.js';
-import { NodeDisk } from '../../node/fs/disk.js';
-import { systemRandom } from '../../node/random.js';
-import { openDatabase } from '../database.js';
-import type { EtcdFiles } from './etcd-files.js';
+import type { Entry, HardState } from '../../../raft/index.ts';
+import { type TakenLog, takeState } from '../../../store/formats/index.ts';
+import { type ProtocolName, randomSalt, Wal } from '../../../store/storage/index.ts';
+import { NODE_CRC32 } from '../../node/checksum.ts';
+import { NodeDisk } from '../../node/fs/disk.ts';
+import { systemRandom } from '../../node/random.ts';
+import { openDatabase } from '../database.ts';
+import type { EtcdFiles } from './etcd-files.ts';
 
 /** The new log is written in batches of this size. */
 const APPEND_BYTES = 8 * 1024 * 1024;

@@ -1,7 +1,7 @@
 /** Opens and checks the files of a stopped etcd member. Changes nothing. */
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { BoltFile } from '../../../store/bolt/index.js';
+import type { BoltFile } from '../../../store/bolt/index.ts';
 import {
   type EtcdDatabase,
   EtcdDataError,
@@ -13,12 +13,12 @@ import {
   refuseContestedTail,
   type TakenLog,
   unneededUpTo,
-} from '../../../store/formats/index.js';
-import { DataDirError } from '../../../store/storage/index.js';
-import { FileBoltSource } from '../../node/fs/bolt-source.js';
-import { NodeDisk } from '../../node/fs/disk.js';
-import { tryLockFile } from '../../node/fs/file-lock.js';
-import { type Layout, namesIn } from './layout.js';
+} from '../../../store/formats/index.ts';
+import { DataDirError } from '../../../store/storage/index.ts';
+import { FileBoltSource } from '../../node/fs/bolt-source.ts';
+import { NodeDisk } from '../../node/fs/disk.ts';
+import { tryLockFile } from '../../node/fs/file-lock.ts';
+import { type Layout, namesIn } from './layout.ts';
 
 interface Parts {
   /** The caller closes it. */

@@ -1,7 +1,7 @@
 /** Gardener's etcd-backup-restore takes Quoin's files for a corrupt etcd, and erases them. */
 import { dirname, join } from 'node:path';
-import { DataDirError } from '../../../store/storage/index.js';
-import { isPresent, isQuoinLogFile, type Layout, namesIn } from './layout.js';
+import { DataDirError } from '../../../store/storage/index.ts';
+import { isPresent, isQuoinLogFile, type Layout, namesIn } from './layout.ts';
 
 /** Throws DataDirError if that program looks after the directory. A member that already has Quoin's log keeps starting. */
 export function refuseGardener({ dataDir, walDir }: Layout): void {

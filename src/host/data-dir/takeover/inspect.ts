@@ -3,17 +3,17 @@
  * nothing.
  */
 import { statSync } from 'node:fs';
-import { DiskError } from '../../../base/platform/index.js';
-import { MalformedError } from '../../../base/stdx/index.js';
-import { CorruptBoltError } from '../../../store/bolt/index.js';
-import { countContents, EtcdDataError, type StoreCounts, v2KeysOf } from '../../../store/formats/index.js';
-import { DataDirError } from '../../../store/storage/index.js';
-import { SEGMENT_BYTES_FIRST, SEGMENT_GROWTH } from '../../../store/storage/wal/limits.js';
-import { diskSpaceOf } from '../../node/fs/disk-space.js';
-import { type Contents, contentsOf } from './contents.js';
-import { type EtcdFiles, lockEtcdLog, openEtcdFiles, requireBothParts } from './etcd-files.js';
-import { refuseGardener } from './gardener.js';
-import { type Layout, layoutOf } from './layout.js';
+import { DiskError } from '../../../base/platform/index.ts';
+import { MalformedError } from '../../../base/stdx/index.ts';
+import { CorruptBoltError } from '../../../store/bolt/index.ts';
+import { countContents, EtcdDataError, type StoreCounts, v2KeysOf } from '../../../store/formats/index.ts';
+import { DataDirError } from '../../../store/storage/index.ts';
+import { SEGMENT_BYTES_FIRST, SEGMENT_GROWTH } from '../../../store/storage/wal/limits.ts';
+import { diskSpaceOf } from '../../node/fs/disk-space.ts';
+import { type Contents, contentsOf } from './contents.ts';
+import { type EtcdFiles, lockEtcdLog, openEtcdFiles, requireBothParts } from './etcd-files.ts';
+import { refuseGardener } from './gardener.ts';
+import { type Layout, layoutOf } from './layout.ts';
 
 export interface SpaceNeed {
   /** The directories that share this file system. */

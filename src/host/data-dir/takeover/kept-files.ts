@@ -5,10 +5,10 @@
  */
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { makeFolder, writeSmallFile } from '../copies/files.js';
-import { isOnOwnDisk } from './contents.js';
-import { isPresent, type Layout, namesIn } from './layout.js';
-import type { Step } from './switch.js';
+import { makeFolder, writeSmallFile } from '../copies/files.ts';
+import { isOnOwnDisk } from './contents.ts';
+import { isPresent, type Layout, namesIn } from './layout.ts';
+import type { Step } from './switch.ts';
 
 export type KeptName = 'etcd' | 'quoin.old';
 

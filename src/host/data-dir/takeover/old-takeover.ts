@@ -4,12 +4,12 @@
  */
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { isEtcdLogFile } from '../../../store/formats/index.js';
-import { DataDirError } from '../../../store/storage/index.js';
-import { makeFolder } from '../../node/fs/make-folder.js';
-import { syncDirOf } from '../../node/fs/publish.js';
-import { holdsRecords, isOldTakeoverDecided } from './contents.js';
-import { isPresent, isQuoinLogFile, type Layout, misplacedLogOf, namesIn, OLD_NAMES } from './layout.js';
+import { isEtcdLogFile } from '../../../store/formats/index.ts';
+import { DataDirError } from '../../../store/storage/index.ts';
+import { makeFolder } from '../../node/fs/make-folder.ts';
+import { syncDirOf } from '../../node/fs/publish.ts';
+import { holdsRecords, isOldTakeoverDecided } from './contents.ts';
+import { isPresent, isQuoinLogFile, type Layout, misplacedLogOf, namesIn, OLD_NAMES } from './layout.ts';
 
 export function settleOldTakeover(layout: Layout): void {
   const { dataDir, memberDir, snapDir, walDir } = layout;

@@ -11,9 +11,9 @@
  */
 import * as fs from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { DataDirError } from '../../../store/storage/index.js';
-import { publish, syncDirOf } from '../../node/fs/publish.js';
-import { makeFolder, writeSmallFile } from '../copies/files.js';
+import { DataDirError } from '../../../store/storage/index.ts';
+import { publish, syncDirOf } from '../../node/fs/publish.ts';
+import { makeFolder, writeSmallFile } from '../copies/files.ts';
 import {
   DATABASE_DIR_IN_SNAP,
   DRAFT_NAME,
@@ -24,7 +24,7 @@ import {
   STAGED_DATABASE_NAME,
   STAGED_LOG_NAME,
   SWITCH_NAME,
-} from './layout.js';
+} from './layout.ts';
 
 export interface Step {
   /**

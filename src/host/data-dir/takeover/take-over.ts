@@ -1,19 +1,19 @@
 /** `--data-dir` may hold an etcd member: Quoin converts its files and continues as that member. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { bytesText, durationText, type LogSink, type Progress } from '../../../base/platform/index.js';
-import type { Member } from '../../../store/membership/index.js';
-import { DataDirError } from '../../../store/storage/index.js';
-import { DataDirLock } from '../../node/fs/data-dir-lock.js';
-import { filesIn, makeFolder, writeSmallFile } from '../copies/files.js';
-import { contentsOf, FILES, sideFilesOf } from './contents.js';
-import { writeDatabase, writeLog } from './convert.js';
-import { type EtcdFiles, lockEtcdLog, openEtcdFiles, requireBothParts } from './etcd-files.js';
-import { isFileProblem, type Outlook, outlookOf, twoLogsError } from './inspect.js';
-import { deleteKept, stepsToKeep } from './kept-files.js';
-import { isPresent, type Layout, STAGED_DATABASE_NAME, STAGED_LOG_NAME } from './layout.js';
-import { settleOldTakeover } from './old-takeover.js';
-import { decideSwitch, finishSwitch, type Step } from './switch.js';
+import { bytesText, durationText, type LogSink, type Progress } from '../../../base/platform/index.ts';
+import type { Member } from '../../../store/membership/index.ts';
+import { DataDirError } from '../../../store/storage/index.ts';
+import { DataDirLock } from '../../node/fs/data-dir-lock.ts';
+import { filesIn, makeFolder, writeSmallFile } from '../copies/files.ts';
+import { contentsOf, FILES, sideFilesOf } from './contents.ts';
+import { writeDatabase, writeLog } from './convert.ts';
+import { type EtcdFiles, lockEtcdLog, openEtcdFiles, requireBothParts } from './etcd-files.ts';
+import { isFileProblem, type Outlook, outlookOf, twoLogsError } from './inspect.ts';
+import { deleteKept, stepsToKeep } from './kept-files.ts';
+import { isPresent, type Layout, STAGED_DATABASE_NAME, STAGED_LOG_NAME } from './layout.ts';
+import { settleOldTakeover } from './old-takeover.ts';
+import { decideSwitch, finishSwitch, type Step } from './switch.ts';
 
 /** In `member/wal` if the log is elsewhere. Without it, etcd started without `--wal-dir` would begin an empty cluster. */
 export const LOG_NOTE_NAME = 'log-is-elsewhere.wal';

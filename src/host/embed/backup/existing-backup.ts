@@ -1,10 +1,10 @@
 /** An archive that holds a timeline shows that members without data are not those of a new cluster. */
-import type { Archive } from '../../../member/backup/index.js';
-import type { Closing } from '../../../member/lifecycle/index.js';
-import { backupKeysOf } from '../../cluster-file/index.js';
-import type { ArchiveConfig } from '../../config/backup.js';
-import { openArchive } from '../../node/backup/open-archive.js';
-import type { RetryOptions } from '../../node/backup/s3-retries.js';
+import type { Archive } from '../../../member/backup/index.ts';
+import type { Closing } from '../../../member/lifecycle/index.ts';
+import { backupKeysOf } from '../../cluster-file/index.ts';
+import type { ArchiveConfig } from '../../config/backup.ts';
+import { openArchive } from '../../node/backup/open-archive.ts';
+import type { RetryOptions } from '../../node/backup/s3-retries.ts';
 
 /** Opens an archive of the member's settings with all its keys. */
 export function openConfigured(

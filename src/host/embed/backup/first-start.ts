@@ -5,8 +5,8 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type HttpClient, type LogSink, timeText } from '../../../base/platform/index.js';
-import { must } from '../../../base/stdx/index.js';
+import { type HttpClient, type LogSink, timeText } from '../../../base/platform/index.ts';
+import { must } from '../../../base/stdx/index.ts';
 import {
   type Archive,
   BackupError,
@@ -18,27 +18,27 @@ import {
   replayTo,
   type Summary,
   tokenFor,
-} from '../../../member/backup/index.js';
-import type { Closing, Opening, PeerClient, StartPorts } from '../../../member/lifecycle/index.js';
-import { AbandonedError, type FirstStart, firstStart } from '../../../member/lifecycle/index.js';
-import { fetchRemoteCluster } from '../../../member/server/index.js';
-import type { RestoreConfig } from '../../config/backup.js';
-import type { ServerConfig } from '../../config/server-config.js';
+} from '../../../member/backup/index.ts';
+import type { Closing, Opening, PeerClient, StartPorts } from '../../../member/lifecycle/index.ts';
+import { AbandonedError, type FirstStart, firstStart } from '../../../member/lifecycle/index.ts';
+import { fetchRemoteCluster } from '../../../member/server/index.ts';
+import type { RestoreConfig } from '../../config/backup.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
 import {
   clearRestore,
   markRestore,
   removeRestoreFolders,
   restoreFolder,
-} from '../../data-dir/backup/folders.js';
-import { installState } from '../../data-dir/backup/install.js';
-import { NodeWorkspace } from '../../node/backup/workspace.js';
-import { systemClock } from '../../node/clock.js';
-import { resolveHost } from '../../node/net/host-resolver.js';
-import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
-import type { MemberStorage } from '../storage.js';
-import { openConfigured } from './existing-backup.js';
-import { sha1 } from './founding.js';
-import { checkSnapshotFile, installSnapshotFile, peerUrlsOfSnapshot } from './snapshot-file.js';
+} from '../../data-dir/backup/folders.ts';
+import { installState } from '../../data-dir/backup/install.ts';
+import { NodeWorkspace } from '../../node/backup/workspace.ts';
+import { systemClock } from '../../node/clock.ts';
+import { resolveHost } from '../../node/net/host-resolver.ts';
+import type { ReloadingFiles } from '../../node/tls/reloading-files.ts';
+import type { MemberStorage } from '../storage.ts';
+import { openConfigured } from './existing-backup.ts';
+import { sha1 } from './founding.ts';
+import { checkSnapshotFile, installSnapshotFile, peerUrlsOfSnapshot } from './snapshot-file.ts';
 
 /** While the initial members wait for each other, the archive is read again this often, in case it has grown. */
 const ORIGIN_AGE_MS_MAX = 3000;

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import type { LogSink } from '../../../base/platform/index.js';
-import { type Origin, tokenFor } from '../../../member/backup/index.js';
-import { type FirstStart, firstStart } from '../../../member/lifecycle/index.js';
-import type { ServerConfig } from '../../config/server-config.js';
-import { systemClock } from '../../node/clock.js';
-import { resolveHost } from '../../node/net/host-resolver.js';
-import { followSize } from '../size-file.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { type Origin, tokenFor } from '../../../member/backup/index.ts';
+import { type FirstStart, firstStart } from '../../../member/lifecycle/index.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
+import { systemClock } from '../../node/clock.ts';
+import { resolveHost } from '../../node/net/host-resolver.ts';
+import { followSize } from '../size-file.ts';
 
 export const sha1 = (bytes: Uint8Array): Uint8Array => createHash('sha1').update(bytes).digest();
 

@@ -1,22 +1,22 @@
 /** The points at which a server's start uses an archive. A server without these flags loads no other backup code. */
 
 import { existsSync } from 'node:fs';
-import type { LogSink } from '../../../base/platform/index.js';
-import type { Closing, Opening } from '../../../member/lifecycle/index.js';
-import { BootstrapError } from '../../../member/lifecycle/index.js';
-import { oldPeerAmong, PEERS_ARE_SILENT } from '../../../member/server/index.js';
-import { holdsState } from '../../../store/state-machine/index.js';
-import type { ServerConfig } from '../../config/server-config.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import type { Closing, Opening } from '../../../member/lifecycle/index.ts';
+import { BootstrapError } from '../../../member/lifecycle/index.ts';
+import { oldPeerAmong, PEERS_ARE_SILENT } from '../../../member/server/index.ts';
+import { holdsState } from '../../../store/state-machine/index.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
 import {
   refuseUnfinishedRestore,
   removeRestoreFolders,
   restoreFolder,
-} from '../../data-dir/backup/folders.js';
-import type { Audit } from '../audit.js';
-import { peerQueries } from '../peer-network.js';
-import type { MemberStorage } from '../storage.js';
-import type { FirstStartParts, OpeningPorts } from './first-start.js';
-import type { BackupParts, MemberBackup } from './member-backup.js';
+} from '../../data-dir/backup/folders.ts';
+import type { Audit } from '../audit.ts';
+import { peerQueries } from '../peer-network.ts';
+import type { MemberStorage } from '../storage.ts';
+import type { FirstStartParts, OpeningPorts } from './first-start.ts';
+import type { BackupParts, MemberBackup } from './member-backup.ts';
 
 export interface ArchiveStartParts {
   readonly config: ServerConfig;
@@ -45,7 +45,7 @@ export async function standBy(parts: ArchiveStartParts): Promise<boolean> {
   }
   refuseUnfinishedRestore(storage.folders, restore);
   if (restore?.isStandby !== true) return true;
-  await (await import('./standby.js')).runStandby({ ...parts, restore, onServing: onStandby, onFatal });
+  await (await import('./standby.ts')).runStandby({ ...parts, restore, onServing: onStandby, onFatal });
   return !closing.hasBegun;
 }
 
@@ -56,7 +56,7 @@ export async function backupOf(
 ): Promise<MemberBackup | undefined> {
   if (setup !== undefined) return undefined;
   const memberDir = isOnDisk(storage) ? storage.folders.memberDir : undefined;
-  return backup && (await import('./member-backup.js')).openBackup(backup, memberDir, parts);
+  return backup && (await import('./member-backup.ts')).openBackup(backup, memberDir, parts);
 }
 
 /** Returns the ports for opening the member. An initial member without data restores it first, if it is told to. */
@@ -72,12 +72,12 @@ export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts
     }),
   });
   if (isTold && !(await hasLostLog(parts.storage))) {
-    return (await import('./first-start.js')).startFromArchive(parts, restore, (findToken) =>
+    return (await import('./first-start.ts')).startFromArchive(parts, restore, (findToken) =>
       portsWith({ findToken }),
     );
   }
   const findBackup =
-    backup && (async () => (await import('./existing-backup.js')).findBackup(backup, parts.closing));
+    backup && (async () => (await import('./existing-backup.ts')).findBackup(backup, parts.closing));
   return portsWith({ findBackup });
 }
 

@@ -1,19 +1,19 @@
 /** Wires a member's continuous backup. This file is loaded only if `--backup-url` is set. */
 
-import type { LogSink } from '../../../base/platform/index.js';
-import type { Exposition } from '../../../member/api/index.js';
-import { type BackupStatus, Source, Uploader } from '../../../member/backup/index.js';
-import type { Closing, OwnReport } from '../../../member/lifecycle/index.js';
-import type { Routes } from '../../../member/peer/index.js';
-import type { Member } from '../../../member/server/index.js';
-import type { BackupConfig } from '../../config/backup.js';
-import { FileLocalState } from '../../node/backup/local-state.js';
-import { systemRandom } from '../../node/random.js';
-import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
-import { peerPolls } from '../peer-network.js';
-import { openConfigured } from './existing-backup.js';
-import { askLeader, askPeers, type PeerReport } from './peer-reports.js';
-import { verifyInProcess } from './verify-process.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import type { Exposition } from '../../../member/api/index.ts';
+import { type BackupStatus, Source, Uploader } from '../../../member/backup/index.ts';
+import type { Closing, OwnReport } from '../../../member/lifecycle/index.ts';
+import type { Routes } from '../../../member/peer/index.ts';
+import type { Member } from '../../../member/server/index.ts';
+import type { BackupConfig } from '../../config/backup.ts';
+import { FileLocalState } from '../../node/backup/local-state.ts';
+import { systemRandom } from '../../node/random.ts';
+import type { ReloadingFiles } from '../../node/tls/reloading-files.ts';
+import { peerPolls } from '../peer-network.ts';
+import { openConfigured } from './existing-backup.ts';
+import { askLeader, askPeers, type PeerReport } from './peer-reports.ts';
+import { verifyInProcess } from './verify-process.ts';
 
 export interface BackupParts {
   readonly member: Member;

@@ -1,9 +1,9 @@
 /** Asks the other members about their backup, which they describe in the report on their peer port. */
 
-import type { HttpClient } from '../../../base/platform/index.js';
-import type { UploadReport } from '../../../member/backup/index.js';
-import { askPeer } from '../../../member/lifecycle/index.js';
-import type { Member } from '../../../member/server/index.js';
+import type { HttpClient } from '../../../base/platform/index.ts';
+import type { UploadReport } from '../../../member/backup/index.ts';
+import { askPeer } from '../../../member/lifecycle/index.ts';
+import type { Member } from '../../../member/server/index.ts';
 
 export interface PeerReport {
   readonly timeline?: string | undefined;

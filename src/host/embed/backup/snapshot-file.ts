@@ -2,19 +2,19 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
-import type { LogSink } from '../../../base/platform/index.js';
-import { BackupError, pointText, readOwnArchive } from '../../../member/backup/index.js';
-import type { FirstStart } from '../../../member/lifecycle/index.js';
-import { BoltFile } from '../../../store/bolt/index.js';
-import { readCluster } from '../../../store/formats/index.js';
-import type { ServerConfig } from '../../config/server-config.js';
-import { restoreFolder } from '../../data-dir/backup/folders.js';
-import { type ImportedFile, importFile } from '../../data-dir/backup/import-file.js';
-import { openDatabase } from '../../data-dir/database.js';
-import { installRestored } from '../../data-dir/restored-log.js';
-import { FileBoltSource } from '../../node/fs/bolt-source.js';
-import type { MemberStorage } from '../storage.js';
-import { openConfigured } from './existing-backup.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { BackupError, pointText, readOwnArchive } from '../../../member/backup/index.ts';
+import type { FirstStart } from '../../../member/lifecycle/index.ts';
+import { BoltFile } from '../../../store/bolt/index.ts';
+import { readCluster } from '../../../store/formats/index.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
+import { restoreFolder } from '../../data-dir/backup/folders.ts';
+import { type ImportedFile, importFile } from '../../data-dir/backup/import-file.ts';
+import { openDatabase } from '../../data-dir/database.ts';
+import { installRestored } from '../../data-dir/restored-log.ts';
+import { FileBoltSource } from '../../node/fs/bolt-source.ts';
+import type { MemberStorage } from '../storage.ts';
+import { openConfigured } from './existing-backup.ts';
 
 const HASH_BYTES = 32;
 

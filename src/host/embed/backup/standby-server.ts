@@ -1,7 +1,7 @@
 /** The client and metrics ports of a standby. */
 
-import type { MemoryPlan } from '../../../base/memory/index.js';
-import { type HttpRequest, type LogSink, type Respond, timeText } from '../../../base/platform/index.js';
+import type { MemoryPlan } from '../../../base/memory/index.ts';
+import { type HttpRequest, type LogSink, type Respond, timeText } from '../../../base/platform/index.ts';
 import {
   type Endpoint,
   type Exposition,
@@ -15,28 +15,28 @@ import {
   writeBuildInfo,
   writeHostMetrics,
   writeRefusalMetrics,
-} from '../../../member/api/index.js';
-import type { Followed, Follower } from '../../../member/backup/index.js';
-import type { MemberFiles } from '../../../member/lifecycle/index.js';
-import { API_VERSION } from '../../../rpc/wire/index.js';
-import type { ServerConfig } from '../../config/server-config.js';
-import { systemClock } from '../../node/clock.js';
-import { gunzip } from '../../node/gunzip.js';
-import { gzip } from '../../node/gzip.js';
-import { createHttpServer } from '../../node/http/http-server.js';
-import { openJwtSigner } from '../../node/jwt.js';
-import { OpenConnections } from '../../node/net/open-connections.js';
-import { systemRandom } from '../../node/random.js';
-import { followPlan } from '../../node/runtime/memory-limit.js';
-import { fileDescriptorLimit, RuntimeMetrics } from '../../node/runtime/runtime-metrics.js';
-import type { Audit } from '../audit.js';
-import { HostFactsReader } from '../host-facts.js';
-import { ClientListeners } from '../listeners/client-listeners.js';
-import type { HeldListeners } from '../listeners/held-listeners.js';
-import { answerHttp2 } from '../listeners/http2-exchange.js';
-import { MetricsListeners } from '../listeners/metrics-listeners.js';
-import { openTls } from '../listeners/tls-files.js';
-import { passwordHasher } from '../password-hasher.js';
+} from '../../../member/api/index.ts';
+import type { Followed, Follower } from '../../../member/backup/index.ts';
+import type { MemberFiles } from '../../../member/lifecycle/index.ts';
+import { API_VERSION } from '../../../rpc/wire/index.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
+import { systemClock } from '../../node/clock.ts';
+import { gunzip } from '../../node/gunzip.ts';
+import { gzip } from '../../node/gzip.ts';
+import { createHttpServer } from '../../node/http/http-server.ts';
+import { openJwtSigner } from '../../node/jwt.ts';
+import { OpenConnections } from '../../node/net/open-connections.ts';
+import { systemRandom } from '../../node/random.ts';
+import { followPlan } from '../../node/runtime/memory-limit.ts';
+import { fileDescriptorLimit, RuntimeMetrics } from '../../node/runtime/runtime-metrics.ts';
+import type { Audit } from '../audit.ts';
+import { HostFactsReader } from '../host-facts.ts';
+import { ClientListeners } from '../listeners/client-listeners.ts';
+import type { HeldListeners } from '../listeners/held-listeners.ts';
+import { answerHttp2 } from '../listeners/http2-exchange.ts';
+import { MetricsListeners } from '../listeners/metrics-listeners.ts';
+import { openTls } from '../listeners/tls-files.ts';
+import { passwordHasher } from '../password-hasher.ts';
 
 export interface StandbyServerParts {
   readonly config: ServerConfig;

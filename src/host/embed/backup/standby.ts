@@ -4,8 +4,8 @@
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type LogSink, timeText } from '../../../base/platform/index.js';
-import type { Origin } from '../../../member/backup/index.js';
+import { type LogSink, timeText } from '../../../base/platform/index.ts';
+import type { Origin } from '../../../member/backup/index.ts';
 import {
   type Archive,
   BackupError,
@@ -16,24 +16,24 @@ import {
   restoredRevision,
   summarizeAll,
   type Timeline,
-} from '../../../member/backup/index.js';
-import type { Closing } from '../../../member/lifecycle/index.js';
-import type { RestoreConfig } from '../../config/backup.js';
-import type { ServerConfig } from '../../config/server-config.js';
-import { promotionRequest, standbyFolder, standbyStatusFile } from '../../data-dir/backup/folders.js';
-import { installState } from '../../data-dir/backup/install.js';
-import type { StandbyStatus } from '../../data-dir/backup/standby-status.js';
-import { readNote, writeNote } from '../../node/backup/local-state.js';
-import { openArchive } from '../../node/backup/open-archive.js';
-import { NodeWorkspace } from '../../node/backup/workspace.js';
-import { systemClock } from '../../node/clock.js';
-import { makeFolder } from '../../node/fs/make-folder.js';
-import { writeOwnedFileAsync } from '../../node/fs/owner.js';
-import { syncDirOf } from '../../node/fs/publish.js';
-import type { Audit } from '../audit.js';
-import type { MemberStorage } from '../storage.js';
-import { foundingFrom } from './founding.js';
-import { StandbyServer } from './standby-server.js';
+} from '../../../member/backup/index.ts';
+import type { Closing } from '../../../member/lifecycle/index.ts';
+import type { RestoreConfig } from '../../config/backup.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
+import { promotionRequest, standbyFolder, standbyStatusFile } from '../../data-dir/backup/folders.ts';
+import { installState } from '../../data-dir/backup/install.ts';
+import type { StandbyStatus } from '../../data-dir/backup/standby-status.ts';
+import { readNote, writeNote } from '../../node/backup/local-state.ts';
+import { openArchive } from '../../node/backup/open-archive.ts';
+import { NodeWorkspace } from '../../node/backup/workspace.ts';
+import { systemClock } from '../../node/clock.ts';
+import { makeFolder } from '../../node/fs/make-folder.ts';
+import { writeOwnedFileAsync } from '../../node/fs/owner.ts';
+import { syncDirOf } from '../../node/fs/publish.ts';
+import type { Audit } from '../audit.ts';
+import type { MemberStorage } from '../storage.ts';
+import { foundingFrom } from './founding.ts';
+import { StandbyServer } from './standby-server.ts';
 
 const POLL_MS = 1000;
 const REQUEST_POLL_MS = 100;

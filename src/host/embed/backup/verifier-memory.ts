@@ -3,9 +3,9 @@
  * all processes together, so it is not enough that the verifier is the first choice.
  */
 import type { ChildProcess } from 'node:child_process';
-import type { MemoryBudget } from '../../../member/server/index.js';
-import { readSystemFile } from '../../node/runtime/control-groups.js';
-import { anonymousBytes, freeBytes } from '../../node/runtime/memory-limit.js';
+import type { MemoryBudget } from '../../../member/server/index.ts';
+import { readSystemFile } from '../../node/runtime/control-groups.ts';
+import { anonymousBytes, freeBytes } from '../../node/runtime/memory-limit.ts';
 
 const MIB = 1024 * 1024;
 

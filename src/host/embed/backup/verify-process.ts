@@ -6,12 +6,12 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { constants, setPriority, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { bytesText } from '../../../base/platform/index.js';
-import { BackupError, type Skipped, type Verified } from '../../../member/backup/index.js';
-import { clusterFileText } from '../../cluster-file/index.js';
-import type { ArchiveConfig } from '../../config/backup.js';
-import { adopt } from '../../node/fs/owner.js';
-import { boundMemory, type MemberMemory, mayFit } from './verifier-memory.js';
+import { bytesText } from '../../../base/platform/index.ts';
+import { BackupError, type Skipped, type Verified } from '../../../member/backup/index.ts';
+import { clusterFileText } from '../../cluster-file/index.ts';
+import type { ArchiveConfig } from '../../config/backup.ts';
+import { adopt } from '../../node/fs/owner.ts';
+import { boundMemory, type MemberMemory, mayFit } from './verifier-memory.ts';
 
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -21,10 +21,10 @@ const YOUNG_GENERATION = '--max-semi-space-size=4';
 /** The log names only so many damaged objects. */
 const DAMAGE_SHOWN_MAX = 10;
 
-/** The tool is next to the bundle that this file has become a part of, or in the compiled sources. */
+/** The tool is next to the bundle that this file has become a part of, or among the sources. */
 function toolPath(): string {
   const here = import.meta.url === undefined ? '' : dirname(fileURLToPath(import.meta.url));
-  const paths = ['quoinutl.cjs', '../quoinutl.cjs', '../../../programs/cmd/quoinutl.js'].map((name) =>
+  const paths = ['quoinutl.cjs', '../quoinutl.cjs', '../../../programs/cmd/quoinutl.ts'].map((name) =>
     join(here, name),
   );
   const path = here === '' ? undefined : paths.find((each) => existsSync(each));

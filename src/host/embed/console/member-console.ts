@@ -1,23 +1,23 @@
 /** The console of a member. Its sessions, charts and ports stay the same when the member is closed and opened again. */
 
-import type { Source } from '../../../admin/console/index.js';
-import { Console, consoleHandler } from '../../../admin/console/index.js';
-import type { LogSink } from '../../../base/platform/index.js';
-import { type ApiContext, LocalCalls } from '../../../member/api/index.js';
-import type { Closing } from '../../../member/lifecycle/index.js';
-import type { ServiceTable } from '../../../rpc/transport/index.js';
-import { isLoopbackUrl } from '../../config/console.js';
-import type { ServerConfig } from '../../config/server-config.js';
-import { isSecure, type MemberUrl, parseMemberUrl } from '../../config/urls.js';
-import { readPage } from '../../node/http/asset-folder.js';
-import { createHttpServer } from '../../node/http/http-server.js';
-import type { OpenConnections } from '../../node/net/open-connections.js';
-import { ReloadingFiles } from '../../node/tls/reloading-files.js';
-import type { Audit } from '../audit.js';
-import type { OpenInspection } from '../inspection.js';
-import { HeldListeners } from '../listeners/held-listeners.js';
-import { withCertificate } from '../listeners/issued-tls.js';
-import { memberSource } from './member-source.js';
+import type { Source } from '../../../admin/console/index.ts';
+import { Console, consoleHandler } from '../../../admin/console/index.ts';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { type ApiContext, LocalCalls } from '../../../member/api/index.ts';
+import type { Closing } from '../../../member/lifecycle/index.ts';
+import type { ServiceTable } from '../../../rpc/transport/index.ts';
+import { isLoopbackUrl } from '../../config/console.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
+import { isSecure, type MemberUrl, parseMemberUrl } from '../../config/urls.ts';
+import { readPage } from '../../node/http/asset-folder.ts';
+import { createHttpServer } from '../../node/http/http-server.ts';
+import type { OpenConnections } from '../../node/net/open-connections.ts';
+import { ReloadingFiles } from '../../node/tls/reloading-files.ts';
+import type { Audit } from '../audit.ts';
+import type { OpenInspection } from '../inspection.ts';
+import { HeldListeners } from '../listeners/held-listeners.ts';
+import { withCertificate } from '../listeners/issued-tls.ts';
+import { memberSource } from './member-source.ts';
 
 /** Browsers have no client certificate. */
 const WITHOUT_CLIENT_CERTIFICATES = {

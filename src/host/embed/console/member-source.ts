@@ -1,7 +1,7 @@
 /** The console's source inside a member. Its calls go straight to the member's services. */
 
-import { factsOfViews, offeredLine, type Source, type Users } from '../../../admin/console/index.js';
-import { Status } from '../../../base/stdx/index.js';
+import { factsOfViews, offeredLine, type Source, type Users } from '../../../admin/console/index.ts';
+import { Status } from '../../../base/stdx/index.ts';
 import {
   AUTH_METHODS,
   type CallOptions,
@@ -13,9 +13,9 @@ import {
   MAINTENANCE_METHODS,
   type Method,
   type Service,
-} from '../../../clients/client/index.js';
-import type { ApiContext, LocalCalls } from '../../../member/api/index.js';
-import { type MemberView, Reason } from '../../../rpc/wire/index.js';
+} from '../../../clients/client/index.ts';
+import type { ApiContext, LocalCalls } from '../../../member/api/index.ts';
+import { type MemberView, Reason } from '../../../rpc/wire/index.ts';
 
 /** An authentication request waits this long for a majority before it settles for the member's own replica of the users. */
 const CATCH_UP_MS = 1000;

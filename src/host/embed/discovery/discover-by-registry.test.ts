@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import type { LogSink } from '../../../base/platform/index.js';
-import { discoverByRegistry, type Registry, type RegistryKey } from './discover-by-registry.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { discoverByRegistry, type Registry, type RegistryKey } from './discover-by-registry.ts';
 
 const sha1 = (bytes: Uint8Array): Uint8Array => createHash('sha1').update(bytes).digest();
 const SIZE = '/_etcd/registry/t/_config/size';

@@ -4,9 +4,9 @@
  * by creation, so all members get the same list.
  */
 
-import type { LogSink } from '../../../base/platform/index.js';
-import { computeMemberId, type Sha1 } from '../../../store/membership/index.js';
-import { DiscoveryError } from './discover-cluster.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { computeMemberId, type Sha1 } from '../../../store/membership/index.ts';
+import { DiscoveryError } from './discover-cluster.ts';
 
 export interface RegistryKey {
   readonly key: string;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type DiscoveryOptions, discoverCluster, type ServiceResolver } from './discover-cluster.js';
+import { type DiscoveryOptions, discoverCluster, type ServiceResolver } from './discover-cluster.ts';
 
 const OPTIONS: DiscoveryOptions = {
   name: 'm2',

@@ -2,8 +2,8 @@
  * The members of a new cluster by DNS: the SRV records of the two services that etcd's members have, over TLS and in plain
  * text. The record that leads to this member gets its name, the others get numbers, as in etcd.
  */
-import type { DnsDiscovery } from '../../config/discovery.js';
-import { type MemberUrl, parseMemberUrl } from '../../config/urls.js';
+import type { DnsDiscovery } from '../../config/discovery.ts';
+import { type MemberUrl, parseMemberUrl } from '../../config/urls.ts';
 
 export interface ServiceRecord {
   readonly host: string;

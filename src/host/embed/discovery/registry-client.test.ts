@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RegistryDiscovery } from '../../config/discovery.js';
-import { RegistryClient } from './registry-client.js';
+import type { RegistryDiscovery } from '../../config/discovery.ts';
+import { RegistryClient } from './registry-client.ts';
 
 const DISCOVERY: RegistryDiscovery = {
   kind: 'registry',

@@ -1,16 +1,16 @@
 /** The client for v3 discovery. It retries the registry's endpoints until one responds. */
 
-import type { LogSink } from '../../../base/platform/index.js';
-import { must } from '../../../base/stdx/index.js';
-import { Client, type ErrorReason, EtcdError, type Keyspace } from '../../../clients/client/index.js';
-import type { RegistryDiscovery } from '../../config/discovery.js';
-import { isSecure, parseMemberUrl } from '../../config/urls.js';
-import { nodePorts } from '../../node/client/node-ports.js';
-import { systemClock } from '../../node/clock.js';
-import { ReloadingFiles } from '../../node/tls/reloading-files.js';
-import { settingsToConnect } from '../../node/tls/settings.js';
-import type { Registry, RegistryKey } from './discover-by-registry.js';
-import { DiscoveryError } from './discover-cluster.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { must } from '../../../base/stdx/index.ts';
+import { Client, type ErrorReason, EtcdError, type Keyspace } from '../../../clients/client/index.ts';
+import type { RegistryDiscovery } from '../../config/discovery.ts';
+import { isSecure, parseMemberUrl } from '../../config/urls.ts';
+import { nodePorts } from '../../node/client/node-ports.ts';
+import { systemClock } from '../../node/clock.ts';
+import { ReloadingFiles } from '../../node/tls/reloading-files.ts';
+import { settingsToConnect } from '../../node/tls/settings.ts';
+import type { Registry, RegistryKey } from './discover-by-registry.ts';
+import { DiscoveryError } from './discover-cluster.ts';
 
 /** The interval for polling the registrations. */
 const POLL_MS = 500;

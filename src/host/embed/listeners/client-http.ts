@@ -1,7 +1,7 @@
 /** The client port's HTTP: which endpoints there are, and the server that takes the connections. */
 import type { Server } from 'node:http';
-import type { HttpRequest, LogSink, Respond } from '../../../base/platform/index.js';
-import { canonicalUrl } from '../../../base/stdx/index.js';
+import type { HttpRequest, LogSink, Respond } from '../../../base/platform/index.ts';
+import { canonicalUrl } from '../../../base/stdx/index.ts';
 import {
   bridgeWebSocket,
   type Endpoint,
@@ -12,13 +12,13 @@ import {
   labEndpoint,
   logRefusedOrigins,
   versionEndpoint,
-} from '../../../member/api/index.js';
-import type { HttpCallHandler } from '../../../rpc/transport/index.js';
-import { API_VERSION } from '../../../rpc/wire/index.js';
-import type { ServerConfig } from '../../config/server-config.js';
-import { readPage } from '../../node/http/asset-folder.js';
-import { createHttpServer } from '../../node/http/http-server.js';
-import { answerHttp2 } from './http2-exchange.js';
+} from '../../../member/api/index.ts';
+import type { HttpCallHandler } from '../../../rpc/transport/index.ts';
+import { API_VERSION } from '../../../rpc/wire/index.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
+import { readPage } from '../../node/http/asset-folder.ts';
+import { createHttpServer } from '../../node/http/http-server.ts';
+import { answerHttp2 } from './http2-exchange.ts';
 
 export interface ClientHttpParts {
   readonly log: LogSink;

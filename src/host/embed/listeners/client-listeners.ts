@@ -3,16 +3,16 @@
  * neither need be recognized.
  */
 
-import type { LogSink } from '../../../base/platform/index.js';
-import { conditionEndpoint, HttpRouter } from '../../../member/api/index.js';
-import type { Condition } from '../../../member/lifecycle/index.js';
-import { CONDITION_PATH } from '../../../rpc/wire/index.js';
-import type { ServerConfig } from '../../config/server-config.js';
-import { isSecure, type MemberUrl } from '../../config/urls.js';
-import type { OpenConnections } from '../../node/net/open-connections.js';
-import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
-import { closingServer } from './closing-server.js';
-import { HeldListeners, type Serving, type Traffic } from './held-listeners.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { conditionEndpoint, HttpRouter } from '../../../member/api/index.ts';
+import type { Condition } from '../../../member/lifecycle/index.ts';
+import { CONDITION_PATH } from '../../../rpc/wire/index.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
+import { isSecure, type MemberUrl } from '../../config/urls.ts';
+import type { OpenConnections } from '../../node/net/open-connections.ts';
+import type { ReloadingFiles } from '../../node/tls/reloading-files.ts';
+import { closingServer } from './closing-server.ts';
+import { HeldListeners, type Serving, type Traffic } from './held-listeners.ts';
 
 function trafficOf(config: ServerConfig, url: MemberUrl): Traffic {
   if (config.listenClientHttpUrls.length === 0) return 'grpc+http';

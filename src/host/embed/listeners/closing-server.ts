@@ -1,6 +1,6 @@
 import type { Server } from 'node:http';
-import type { HttpRouter } from '../../../member/api/index.js';
-import { createHttpServer } from '../../node/http/http-server.js';
+import type { HttpRouter } from '../../../member/api/index.ts';
+import { createHttpServer } from '../../node/http/http-server.ts';
 
 /** Answers one request on each connection, so that no client stays with it once the member serves. */
 export function closingServer(router: HttpRouter): Server {

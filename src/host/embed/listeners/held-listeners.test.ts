@@ -3,9 +3,9 @@ import { createServer as createHttpServer } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { test } from 'node:test';
-import { eventually, freePort, sleep } from '../../../../tests/support/harness/index.js';
-import { parseMemberUrl } from '../../config/urls.js';
-import { HELD_MAX, HeldListeners } from './held-listeners.js';
+import { eventually, freePort, sleep } from '../../../../tests/support/harness/index.ts';
+import { parseMemberUrl } from '../../config/urls.ts';
+import { HELD_MAX, HeldListeners } from './held-listeners.ts';
 
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 /** An empty SETTINGS frame, which the server's own begins like. */

@@ -4,9 +4,9 @@
  */
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
-import type { ByteStream, LogSink, Timer } from '../../../base/platform/index.js';
-import { must } from '../../../base/stdx/index.js';
-import { isOpenEnded } from '../../../member/api/index.js';
+import type { ByteStream, LogSink, Timer } from '../../../base/platform/index.ts';
+import { must } from '../../../base/stdx/index.ts';
+import { isOpenEnded } from '../../../member/api/index.ts';
 import {
   FlushQueue,
   type HttpCallHandler,
@@ -14,21 +14,21 @@ import {
   ServerConnection,
   type ServerOptions,
   type ShouldLeave,
-} from '../../../rpc/transport/index.js';
-import { addressOf, isSecure, type MemberUrl } from '../../config/urls.js';
-import { serverClock } from '../../node/clock.js';
-import type { ConnectionHandlers } from '../../node/http/protocol-choice.js';
-import { ShortRequests, type ShortRequestsOwner } from '../../node/http/short-requests.js';
-import { clientInputOf } from '../../node/net/client-input.js';
-import { heldSince, holdInput, releaseInput } from '../../node/net/held-input.js';
-import { callsMaxFor } from '../../node/net/held-memory.js';
-import { type Listener, listenClient } from '../../node/net/listener.js';
-import type { OpenConnections } from '../../node/net/open-connections.js';
-import type { Rejection, TlsAcceptorOptions } from '../../node/tls/acceptor.js';
-import { handshakesMaxFor, TOO_MANY_HANDSHAKES } from '../../node/tls/limits.js';
-import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
-import { OpenResponses } from './open-responses.js';
-import { forShortCalls, isShortCall } from './short-calls.js';
+} from '../../../rpc/transport/index.ts';
+import { addressOf, isSecure, type MemberUrl } from '../../config/urls.ts';
+import { serverClock } from '../../node/clock.ts';
+import type { ConnectionHandlers } from '../../node/http/protocol-choice.ts';
+import { ShortRequests, type ShortRequestsOwner } from '../../node/http/short-requests.ts';
+import { clientInputOf } from '../../node/net/client-input.ts';
+import { heldSince, holdInput, releaseInput } from '../../node/net/held-input.ts';
+import { callsMaxFor } from '../../node/net/held-memory.ts';
+import { type Listener, listenClient } from '../../node/net/listener.ts';
+import type { OpenConnections } from '../../node/net/open-connections.ts';
+import type { Rejection, TlsAcceptorOptions } from '../../node/tls/acceptor.ts';
+import { handshakesMaxFor, TOO_MANY_HANDSHAKES } from '../../node/tls/limits.ts';
+import type { ReloadingFiles } from '../../node/tls/reloading-files.ts';
+import { OpenResponses } from './open-responses.ts';
+import { forShortCalls, isShortCall } from './short-calls.ts';
 
 /** The protocols of an address. Connections that speak another one are closed. */
 export type Traffic = 'grpc' | 'http' | 'grpc+http';

@@ -6,8 +6,8 @@ import type {
   HttpRequest,
   HttpResponse,
   Respond,
-} from '../../../base/platform/index.js';
-import type { HttpCall, HttpCallHandler } from '../../../rpc/transport/index.js';
+} from '../../../base/platform/index.ts';
+import type { HttpCall, HttpCallHandler } from '../../../rpc/transport/index.ts';
 
 /** Fields of one HTTP/1.1 hop, which HTTP/2 has no use for (RFC 9113, section 8.2.2). */
 const HOP_FIELDS = new Set(['connection', 'keep-alive', 'proxy-connection', 'transfer-encoding', 'upgrade']);

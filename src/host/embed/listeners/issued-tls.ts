@@ -1,9 +1,9 @@
 /** The certificates that a member issues for itself with the CAs of its cluster file. */
-import { must } from '../../../base/stdx/index.js';
-import { issueTls } from '../../cluster-file/index.js';
-import type { ServerConfig } from '../../config/server-config.js';
-import { parseMemberUrl, serverNameOf } from '../../config/urls.js';
-import type { IssuedTls, TlsSettings } from '../../node/tls/settings.js';
+import { must } from '../../../base/stdx/index.ts';
+import { issueTls } from '../../cluster-file/index.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
+import { parseMemberUrl, serverNameOf } from '../../config/urls.ts';
+import type { IssuedTls, TlsSettings } from '../../node/tls/settings.ts';
 
 /** Adds the certificate to settings that name an issuer. It is valid for all names and addresses of the member. */
 export async function withCertificate(

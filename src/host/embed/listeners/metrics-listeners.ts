@@ -1,14 +1,14 @@
 /** The ports of `--listen-metrics-urls`: health and metrics, for monitoring without access to the client port. */
 
-import type { LogSink } from '../../../base/platform/index.js';
-import { type HostFacts, HttpRouter, notServingEndpoints } from '../../../member/api/index.js';
-import type { Condition } from '../../../member/lifecycle/index.js';
-import type { ServerConfig } from '../../config/server-config.js';
-import { gzip } from '../../node/gzip.js';
-import type { OpenConnections } from '../../node/net/open-connections.js';
-import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
-import { closingServer } from './closing-server.js';
-import { HeldListeners } from './held-listeners.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { type HostFacts, HttpRouter, notServingEndpoints } from '../../../member/api/index.ts';
+import type { Condition } from '../../../member/lifecycle/index.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
+import { gzip } from '../../node/gzip.ts';
+import type { OpenConnections } from '../../node/net/open-connections.ts';
+import type { ReloadingFiles } from '../../node/tls/reloading-files.ts';
+import { closingServer } from './closing-server.ts';
+import { HeldListeners } from './held-listeners.ts';
 
 export class MetricsListeners extends HeldListeners {
   /** The ports answer from `condition` until {@link serveHttp}. A standby has none. */

@@ -5,12 +5,12 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { freePort } from '../../../../tests/support/harness/index.js';
-import type { Condition } from '../../../member/lifecycle/index.js';
-import { readServerConfig } from '../../config/server-config.js';
-import { OpenConnections } from '../../node/net/open-connections.js';
-import { ClientListeners } from './client-listeners.js';
-import { MetricsListeners } from './metrics-listeners.js';
+import { freePort } from '../../../../tests/support/harness/index.ts';
+import type { Condition } from '../../../member/lifecycle/index.ts';
+import { readServerConfig } from '../../config/server-config.ts';
+import { OpenConnections } from '../../node/net/open-connections.ts';
+import { ClientListeners } from './client-listeners.ts';
+import { MetricsListeners } from './metrics-listeners.ts';
 
 const WAITING: Condition = {
   ...{ name: 'a', phase: 'waiting', reason: 'no leader has confirmed it', isForced: true, recoveries: 2 },

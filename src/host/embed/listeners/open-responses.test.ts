@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { test } from 'node:test';
-import { eventually } from '../../../../tests/support/harness/index.js';
-import type { HttpResponse } from '../../../base/platform/index.js';
-import { createHttpServer } from '../../node/http/http-server.js';
-import { OpenResponses } from './open-responses.js';
+import { eventually } from '../../../../tests/support/harness/index.ts';
+import type { HttpResponse } from '../../../base/platform/index.ts';
+import { createHttpServer } from '../../node/http/http-server.ts';
+import { OpenResponses } from './open-responses.ts';
 
 const DONE: HttpResponse = { status: 200, headers: {}, body: 'done' };
 

@@ -1,13 +1,13 @@
 /** The peer port, which serves the other members' streams and HTTP requests. */
 import type { Server } from 'node:http';
-import type { HttpResponse, LogSink } from '../../../base/platform/index.js';
-import type { OwnReport } from '../../../member/lifecycle/index.js';
-import { announcedUrls } from '../../../member/peer/index.js';
-import type { MemberUrl } from '../../config/urls.js';
-import { createHttpServer } from '../../node/http/http-server.js';
-import type { OpenConnections } from '../../node/net/open-connections.js';
-import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
-import { HeldListeners } from './held-listeners.js';
+import type { HttpResponse, LogSink } from '../../../base/platform/index.ts';
+import type { OwnReport } from '../../../member/lifecycle/index.ts';
+import { announcedUrls } from '../../../member/peer/index.ts';
+import type { MemberUrl } from '../../config/urls.ts';
+import { createHttpServer } from '../../node/http/http-server.ts';
+import type { OpenConnections } from '../../node/net/open-connections.ts';
+import type { ReloadingFiles } from '../../node/tls/reloading-files.ts';
+import { HeldListeners } from './held-listeners.ts';
 
 /**
  * The members of a new cluster ask one another for information that none has yet, so they get this instead of waiting.

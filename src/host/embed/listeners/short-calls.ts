@@ -1,7 +1,7 @@
 /** Restricts the calls on a reserved connection: one of the few that are accepted beyond the memory limit for connections. */
-import type { Refusals } from '../../../base/platform/index.js';
-import { Status } from '../../../base/stdx/index.js';
-import type { MethodHandler, ServerCall, ServiceTable } from '../../../rpc/transport/index.js';
+import type { Refusals } from '../../../base/platform/index.ts';
+import { Status } from '../../../base/stdx/index.ts';
+import type { MethodHandler, ServerCall, ServiceTable } from '../../../rpc/transport/index.ts';
 
 /** The calls that last as long as their clients want, in gRPC and in the JSON gateway. */
 const WAITING_PATH = /(watch|\/lock|campaign|observe)$/i;

@@ -1,13 +1,13 @@
 /** The certificates of a member: those it was given, or those it makes for itself. */
 import { join } from 'node:path';
-import type { LogSink } from '../../../base/platform/index.js';
-import { localAddressOf } from '../../config/local-address.js';
-import type { ServerConfig } from '../../config/server-config.js';
-import { isSecure, type MemberUrl, serverNameOf } from '../../config/urls.js';
-import { ReloadingFiles } from '../../node/tls/reloading-files.js';
-import { selfSignedPair } from '../../node/tls/self-signed.js';
-import { asksForCertificate, hasCertificate, type TlsSettings } from '../../node/tls/settings.js';
-import { withCertificate } from './issued-tls.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { localAddressOf } from '../../config/local-address.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
+import { isSecure, type MemberUrl, serverNameOf } from '../../config/urls.ts';
+import { ReloadingFiles } from '../../node/tls/reloading-files.ts';
+import { selfSignedPair } from '../../node/tls/self-signed.ts';
+import { asksForCertificate, hasCertificate, type TlsSettings } from '../../node/tls/settings.ts';
+import { withCertificate } from './issued-tls.ts';
 
 export interface MemberTls {
   /** Undefined if only peers are served by TLS. */

@@ -4,10 +4,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
-import { NodeEnvelope } from './envelope.js';
-import { readKeyFile } from './key-file.js';
-import { parseLocation } from './location.js';
+import { tempDir } from '../../../../tests/support/harness/temp-dir.ts';
+import { NodeEnvelope } from './envelope.ts';
+import { readKeyFile } from './key-file.ts';
+import { parseLocation } from './location.ts';
 
 const KEY = Buffer.from(Array.from({ length: 32 }, (_, i) => 7 * i + 30));
 const OTHER_KEY = Buffer.alloc(32, 1);

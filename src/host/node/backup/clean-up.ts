@@ -1,7 +1,7 @@
 /** Removes a tool's decrypted files however the tool ends, unless it crashes or gets SIGKILL. */
 import { rmSync } from 'node:fs';
 import { constants } from 'node:os';
-import { loadPackage } from '../runtime/load-package.js';
+import { loadPackage } from '../runtime/load-package.ts';
 
 /** Those that end a process by default. The tools and Node.js already ignore SIGUSR1, SIGPIPE and SIGXFSZ. */
 const ENDING_SIGNALS = (

@@ -1,7 +1,7 @@
 /** A file with the variables that give access to a bucket, in the form of a shell script, of systemd or of `~/.aws/credentials`. */
 import { readFileSync } from 'node:fs';
 import { parseEnv } from 'node:util';
-import { fileText, NOT_TEXT } from '../../../base/stdx/index.js';
+import { fileText, NOT_TEXT } from '../../../base/stdx/index.ts';
 
 export class CredentialsError extends Error {
   override readonly name = 'CredentialsError';

@@ -11,11 +11,11 @@ import { type CipherGCM, createCipheriv, createHmac, hkdfSync, randomBytes, subt
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
-import { allocateBytes } from '../../../base/stdx/index.js';
-import { ArchiveDamageError, BackupError, type Envelope } from '../../../member/backup/index.js';
-import { threadPool } from '../thread-pool.js';
-import { chunkSizeFor, gzipBytesMax, gzipInto } from './gzip-into.js';
-import { NodeLinkCipher } from './link-cipher.js';
+import { allocateBytes } from '../../../base/stdx/index.ts';
+import { ArchiveDamageError, BackupError, type Envelope } from '../../../member/backup/index.ts';
+import { threadPool } from '../thread-pool.ts';
+import { chunkSizeFor, gzipBytesMax, gzipInto } from './gzip-into.ts';
+import { NodeLinkCipher } from './link-cipher.ts';
 
 const MAGIC = Buffer.from('QBK1');
 const GZIP_MAGIC = Buffer.of(0x1f, 0x8b);

@@ -8,9 +8,9 @@ import {
   type ObjectStore,
   RefusedError,
   type StoredObject,
-} from '../../../member/backup/index.js';
-import { publishContent, syncFolderAsync } from '../fs/publish.js';
-import { threadPool } from '../thread-pool.js';
+} from '../../../member/backup/index.ts';
+import { publishContent, syncFolderAsync } from '../fs/publish.ts';
+import { threadPool } from '../thread-pool.ts';
 
 /** Objects are written here and then renamed. */
 const UNFINISHED = '.unfinished';

@@ -1,8 +1,8 @@
 /** Writes a gzip file (RFC 1952) into a given buffer. Content that does not compress is stored without zlib, which allocates its output. */
 import { finished } from 'node:stream/promises';
 import { createGzip, deflateRawSync } from 'node:zlib';
-import { NODE_CRC32 } from '../checksum.js';
-import { threadPool } from '../thread-pool.js';
+import { NODE_CRC32 } from '../checksum.ts';
+import { threadPool } from '../thread-pool.ts';
 
 /** zlib returns to the event loop after each chunk of output, so the chunks are large. */
 const CHUNK_BYTES_MAX = 4 * 1024 * 1024;

@@ -1,6 +1,6 @@
 /** The file of `--backup-key-file`: one 256-bit key per line. The first encrypts, and all of them decrypt. */
 import { readFileSync } from 'node:fs';
-import { BackupError } from '../../../member/backup/index.js';
+import { BackupError } from '../../../member/backup/index.ts';
 
 const KEY_BYTES = 32;
 const ADVICE = 'create one with `openssl rand -hex 32`';

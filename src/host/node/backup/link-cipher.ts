@@ -3,7 +3,7 @@
  * is needed, and a retry uses the same name. The index shows whether a key is the right one.
  */
 import { type Cipheriv, createCipheriv, createDecipheriv, type Decipheriv, hkdfSync } from 'node:crypto';
-import type { LinkCipher } from '../../../member/backup/index.js';
+import type { LinkCipher } from '../../../member/backup/index.ts';
 
 const BLOCK_DIGITS = 32;
 const ALGORITHM = 'aes-256-ecb';

@@ -2,9 +2,9 @@
 import { constants, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Lineage, LocalState, Progress } from '../../../member/backup/index.js';
-import { isInOthersDirectory, writeOwnedFileAsync } from '../fs/owner.js';
-import { publishContent } from '../fs/publish.js';
+import type { Lineage, LocalState, Progress } from '../../../member/backup/index.ts';
+import { isInOthersDirectory, writeOwnedFileAsync } from '../fs/owner.ts';
+import { publishContent } from '../fs/publish.ts';
 
 /** Reads the first line of a file as JSON. Returns undefined if the file is missing or torn. */
 export function readNote<T>(path: string): T | undefined {

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { Archive } from '../../../member/backup/index.js';
-import { NodeEnvelope } from './envelope.js';
-import { FolderStore } from './folder-store.js';
-import { readKeyFile } from './key-file.js';
-import type { Location } from './location.js';
-import type { RetryOptions } from './s3-retries.js';
+import { Archive } from '../../../member/backup/index.ts';
+import { NodeEnvelope } from './envelope.ts';
+import { FolderStore } from './folder-store.ts';
+import { readKeyFile } from './key-file.ts';
+import type { Location } from './location.ts';
+import type { RetryOptions } from './s3-retries.ts';
 
 /**
  * Makes no request yet. The keys are those of `keyFile`, unless that is empty, and then `keys`. The first encrypts, and
@@ -19,6 +19,6 @@ export async function openArchive(
   const store =
     location.kind === 'folder'
       ? new FolderStore(location.path)
-      : await (await import('./s3-store.js')).S3Store.open(location, options);
+      : await (await import('./s3-store.ts')).S3Store.open(location, options);
   return new Archive(store, envelope, () => createHash('sha256'));
 }

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
-import { routeTo } from '../net/proxy-route.js';
-import { type BucketLocation, parseLocation } from './location.js';
-import { addressOf, withProfile } from './s3-address.js';
+import { tempDir } from '../../../../tests/support/harness/temp-dir.ts';
+import { routeTo } from '../net/proxy-route.ts';
+import { type BucketLocation, parseLocation } from './location.ts';
+import { addressOf, withProfile } from './s3-address.ts';
 
 const locationOf = (text: string, environment = {}) => parseLocation(text, environment) as BucketLocation;
 

@@ -1,8 +1,8 @@
 /** Finds a bucket's host and region, from its location and the AWS profile. */
 import { partition } from '@aws-sdk/core/client';
 import { getProfileName, parseKnownFiles } from '@smithy/core/config';
-import { BackupError } from '../../../member/backup/index.js';
-import { type BucketLocation, LocationError, parseEndpoint, REGION_NAME, switchOf } from './location.js';
+import { BackupError } from '../../../member/backup/index.ts';
+import { type BucketLocation, LocationError, parseEndpoint, REGION_NAME, switchOf } from './location.ts';
 
 export const DEFAULT_REGION = 'us-east-1';
 

@@ -2,7 +2,7 @@
 
 import { createHash, type Hash, subtle } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { threadPool } from '../thread-pool.js';
+import { threadPool } from '../thread-pool.ts';
 
 /** MD5 runs on the main thread. A slice of this size delays a member's clients by about half a millisecond. */
 const MD5_SLICE_BYTES = 256 * 1024;

@@ -1,14 +1,14 @@
 /** Makes requests to a bucket: gets their credentials, follows redirects, repeats them, and notes what the responses reveal. */
 import { readFileSync } from 'node:fs';
-import { BackupError, RefusedError } from '../../../member/backup/index.js';
-import type { BucketLocation } from './location.js';
-import { addressOf, type BucketAddress, DEFAULT_REGION, withProfile } from './s3-address.js';
-import { type CredentialSource, type Credentials, credentialSourceOf } from './s3-credential-sources.js';
-import { S3Credentials } from './s3-credentials.js';
-import { type Failure, failureOf, faultOf } from './s3-failure.js';
-import { type HttpRequest, type HttpResponse, NetworkError, S3Network } from './s3-network.js';
-import { Retries, type RetryOptions, type Timing } from './s3-retries.js';
-import { type Exchange, exchange, type S3Request, type Target } from './s3-sdk.js';
+import { BackupError, RefusedError } from '../../../member/backup/index.ts';
+import type { BucketLocation } from './location.ts';
+import { addressOf, type BucketAddress, DEFAULT_REGION, withProfile } from './s3-address.ts';
+import { type CredentialSource, type Credentials, credentialSourceOf } from './s3-credential-sources.ts';
+import { S3Credentials } from './s3-credentials.ts';
+import { type Failure, failureOf, faultOf } from './s3-failure.ts';
+import { type HttpRequest, type HttpResponse, NetworkError, S3Network } from './s3-network.ts';
+import { Retries, type RetryOptions, type Timing } from './s3-retries.ts';
+import { type Exchange, exchange, type S3Request, type Target } from './s3-sdk.ts';
 
 const REDIRECTS_MAX = 3;
 

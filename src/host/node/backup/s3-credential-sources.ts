@@ -2,8 +2,8 @@
 import { state } from '@aws-sdk/core/client';
 import { fromEnv } from '@aws-sdk/credential-provider-env';
 import { parseKnownFiles } from '@smithy/core/config';
-import type { BucketLocation } from './location.js';
-import { requestHandlerOf, type S3Network } from './s3-network.js';
+import type { BucketLocation } from './location.ts';
+import { requestHandlerOf, type S3Network } from './s3-network.ts';
 
 export interface Credentials {
   readonly accessKeyId: string;

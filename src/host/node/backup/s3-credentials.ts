@@ -1,8 +1,8 @@
 /** Keeps AWS credentials, and refreshes them before they expire. */
-import { BackupError } from '../../../member/backup/index.js';
-import type { CredentialSource, Credentials } from './s3-credential-sources.js';
-import { NetworkError } from './s3-network.js';
-import type { Timing } from './s3-retries.js';
+import { BackupError } from '../../../member/backup/index.ts';
+import type { CredentialSource, Credentials } from './s3-credential-sources.ts';
+import { NetworkError } from './s3-network.ts';
+import type { Timing } from './s3-retries.ts';
 
 /** Credentials are looked up again this long before they expire, and this often if they do not, as files may change. */
 const REFRESH_MS = 5 * 60_000;

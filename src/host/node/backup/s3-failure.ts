@@ -1,8 +1,8 @@
 /** Says what an error response of S3 means, in words that have no secret and stay the same when it is repeated. */
-import type { RestoreFault } from '../../../member/backup/index.js';
-import { REGION_NAME } from './location.js';
-import type { Credentials } from './s3-credential-sources.js';
-import type { HttpResponse } from './s3-network.js';
+import type { RestoreFault } from '../../../member/backup/index.ts';
+import { REGION_NAME } from './location.ts';
+import type { Credentials } from './s3-credential-sources.ts';
+import type { HttpResponse } from './s3-network.ts';
 
 /**
  * `expired`: the credentials have to be refreshed. `refused`: the server will not do this to this object.

@@ -6,10 +6,10 @@ import * as https from 'node:https';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { buildQueryString, type HttpRequest as SdkRequest } from '@smithy/core/protocols';
-import { lookUpForSocket } from '../net/host-resolver.js';
-import { type Route, routeTo } from '../net/proxy-route.js';
-import { ignorePendingRecords } from '../tls/pending-records.js';
-import { type Sent, sendBody, watchSilence } from './s3-transfer.js';
+import { lookUpForSocket } from '../net/host-resolver.ts';
+import { type Route, routeTo } from '../net/proxy-route.ts';
+import { ignorePendingRecords } from '../tls/pending-records.ts';
+import { type Sent, sendBody, watchSilence } from './s3-transfer.ts';
 
 /** A request fails after this long without any traffic. */
 const SILENCE_MS = 10_000;

@@ -2,10 +2,10 @@
 import { Readable } from 'node:stream';
 import { S3ServiceException, S3Client as Sdk } from '@aws-sdk/client-s3';
 import type { HttpRequest as SdkRequest } from '@smithy/core/protocols';
-import { DEFAULT_REGION } from './s3-address.js';
-import type { Credentials } from './s3-credential-sources.js';
-import type { ErrorDocument } from './s3-failure.js';
-import { type HttpRequest, type HttpResponse, requestHandlerOf } from './s3-network.js';
+import { DEFAULT_REGION } from './s3-address.ts';
+import type { Credentials } from './s3-credential-sources.ts';
+import type { ErrorDocument } from './s3-failure.ts';
+import { type HttpRequest, type HttpResponse, requestHandlerOf } from './s3-network.ts';
 
 /** The SDK requires a bucket in each command, but the target's URL names the real one. */
 export const ANY_BUCKET = { Bucket: 'bucket' };

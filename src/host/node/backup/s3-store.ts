@@ -13,13 +13,13 @@ import {
   ColdObjectError,
   type ObjectStore,
   type StoredObject,
-} from '../../../member/backup/index.js';
-import type { BucketLocation } from './location.js';
-import { checksumsOf } from './s3-checksums.js';
-import { S3Client } from './s3-client.js';
-import { REAL_TIMING, type RetryOptions } from './s3-retries.js';
-import { ANY_BUCKET } from './s3-sdk.js';
-import { isBeingSent } from './s3-transfer.js';
+} from '../../../member/backup/index.ts';
+import type { BucketLocation } from './location.ts';
+import { checksumsOf } from './s3-checksums.ts';
+import { S3Client } from './s3-client.ts';
+import { REAL_TIMING, type RetryOptions } from './s3-retries.ts';
+import { ANY_BUCKET } from './s3-sdk.ts';
+import { isBeingSent } from './s3-transfer.ts';
 
 /** Amazon never returns more names at once, and some servers refuse a request for more. */
 const PAGE_SIZE_MAX = 1000;

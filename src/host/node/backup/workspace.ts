@@ -5,15 +5,15 @@ import { open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import type { ScratchBackend, ScratchFile, Workspace } from '../../../member/backup/index.js';
-import { VerifiedBackend } from '../../../store/storage/index.js';
-import { NODE_CRC32 } from '../checksum.js';
-import { FileBoltSource } from '../fs/bolt-source.js';
-import { makeFolder } from '../fs/make-folder.js';
-import { adoptCreated } from '../fs/owner.js';
-import { LmdbBackend } from '../lmdb/backend.js';
-import { hashPasswordSync } from '../password-hash-sync.js';
-import { removeTree, withCleanUp } from './clean-up.js';
+import type { ScratchBackend, ScratchFile, Workspace } from '../../../member/backup/index.ts';
+import { VerifiedBackend } from '../../../store/storage/index.ts';
+import { NODE_CRC32 } from '../checksum.ts';
+import { FileBoltSource } from '../fs/bolt-source.ts';
+import { makeFolder } from '../fs/make-folder.ts';
+import { adoptCreated } from '../fs/owner.ts';
+import { LmdbBackend } from '../lmdb/backend.ts';
+import { hashPasswordSync } from '../password-hash-sync.ts';
+import { removeTree, withCleanUp } from './clean-up.ts';
 
 export class NodeWorkspace implements Workspace {
   readonly path: string;

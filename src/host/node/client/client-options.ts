@@ -13,14 +13,14 @@ import {
   OptionRules,
   rule,
   STRING,
-} from '../../../clients/client/index.js';
-import { nodePorts } from './node-ports.js';
-import { findOpenTelemetry, type OpenTelemetryApi, tracerOf } from './open-telemetry.js';
-import type { ServiceRecords } from './service-records.js';
-import { sourceOf, type TlsOptions } from './tls-options.js';
-import { warnOnce } from './warnings.js';
+} from '../../../clients/client/index.ts';
+import { nodePorts } from './node-ports.ts';
+import { findOpenTelemetry, type OpenTelemetryApi, tracerOf } from './open-telemetry.ts';
+import type { ServiceRecords } from './service-records.ts';
+import { sourceOf, type TlsOptions } from './tls-options.ts';
+import { warnOnce } from './warnings.ts';
 
-export type { TlsOptions } from './tls-options.js';
+export type { TlsOptions } from './tls-options.ts';
 
 /** The options of `connect`. */
 export interface ClientOptions extends Omit<CoreOptions, 'endpoints'> {
@@ -67,7 +67,7 @@ export function settled(
   if (endpoints !== undefined) throw invalidArgument('connect: give either endpoints or discovery, not both');
   const records = typeof discovery === 'string' ? { domain: discovery } : discovery;
   const find = async (): Promise<string[]> => {
-    const found = await (await import('./service-records.js')).findByServiceRecords(records);
+    const found = await (await import('./service-records.ts')).findByServiceRecords(records);
     const usable = found.filter((endpoint) => !tls || endpoint.startsWith('https://'));
     if (usable.length > 0 || found.length === 0) return usable;
     throw new Error(

@@ -1,6 +1,6 @@
-import { Client } from '../../../clients/client/index.js';
-import { type ClientOptions, settled } from './client-options.js';
-import { settledForTool } from './rpc-client.js';
+import { Client } from '../../../clients/client/index.ts';
+import { type ClientOptions, settled } from './client-options.ts';
+import { settledForTool } from './rpc-client.ts';
 
 /** Creates a client. It returns at once: the first request, or `client.ready()`, makes the connections. */
 export function connect(

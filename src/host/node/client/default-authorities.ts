@@ -2,11 +2,11 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { rootCertificates } from 'node:tls';
-import { systemClock } from '../clock.js';
-import { AuthorityPool } from '../tls/authority-pool.js';
-import { parseCertificate } from '../tls/parsed-certificate.js';
-import { certificateBlocks } from '../tls/pem.js';
-import { systemBlocks } from '../tls/system-authorities.js';
+import { systemClock } from '../clock.ts';
+import { AuthorityPool } from '../tls/authority-pool.ts';
+import { parseCertificate } from '../tls/parsed-certificate.ts';
+import { certificateBlocks } from '../tls/pem.ts';
+import { systemBlocks } from '../tls/system-authorities.ts';
 
 /** Parsing all of them takes hundreds of milliseconds, so the event loop gets a turn in between. */
 const CERTIFICATES_PER_TURN = 8;

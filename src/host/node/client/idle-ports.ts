@@ -1,9 +1,9 @@
 /** Ports that keep the process alive only while a call is open, as `@grpc/grpc-js` does. */
 import { clearTimeout, setInterval, setTimeout } from 'node:timers';
-import type { Clock } from '../../../base/platform/index.js';
-import type { CallTrace, ClientPorts, Tracer } from '../../../clients/client/index.js';
-import { systemClock } from '../clock.js';
-import { type NodePortsOptions, nodePorts } from './node-ports.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import type { CallTrace, ClientPorts, Tracer } from '../../../clients/client/index.ts';
+import { systemClock } from '../clock.ts';
+import { type NodePortsOptions, nodePorts } from './node-ports.ts';
 
 /** Kept from the time of loading, so that fake timers do not affect connections. */
 const real = { setTimeout, clearTimeout, setInterval };

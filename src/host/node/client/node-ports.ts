@@ -6,13 +6,13 @@ import {
   MisconfiguredError,
   onAbort,
   type Tracer,
-} from '../../../clients/client/index.js';
-import { systemClock } from '../clock.js';
-import { dial } from '../net/dial.js';
-import { SocketStream } from '../net/socket-stream.js';
-import { systemRandom } from '../random.js';
-import type { TlsSource } from '../tls/reloading-files.js';
-import { warnOnce } from './warnings.js';
+} from '../../../clients/client/index.ts';
+import { systemClock } from '../clock.ts';
+import { dial } from '../net/dial.ts';
+import { SocketStream } from '../net/socket-stream.ts';
+import { systemRandom } from '../random.ts';
+import type { TlsSource } from '../tls/reloading-files.ts';
+import { warnOnce } from './warnings.ts';
 
 export interface NodePortsOptions {
   /** Called before each connection with TLS. */
@@ -48,7 +48,7 @@ export function nodePorts(options: NodePortsOptions): ClientPorts {
     );
 
   const connectByTls = async (endpoint: Endpoint, signal: AbortSignal): Promise<Socket> => {
-    const { handshake, withAuthorities } = await import('./tls-connection.js');
+    const { handshake, withAuthorities } = await import('./tls-connection.ts');
     let source: TlsSource;
     try {
       source = await withAuthorities(await files());
@@ -87,7 +87,7 @@ export function nodePorts(options: NodePortsOptions): ClientPorts {
     },
     async diagnose(endpoint, signal) {
       if (endpoint.isSecure) return undefined;
-      const { speaksTls } = await import('./tls-connection.js');
+      const { speaksTls } = await import('./tls-connection.ts');
       if (await probe(endpoint, signal, speaksTls))
         return 'the server uses TLS: use https:// or the tls option';
       const isHttp1 = (await probe(endpoint, signal, plainProtocolOf)) === 'HTTP/1';

@@ -1,6 +1,6 @@
 /** Spans of requests by OpenTelemetry, if the program has it. */
-import type { CallTrace, Tracer } from '../../../clients/client/index.js';
-import { loadPackage } from '../runtime/load-package.js';
+import type { CallTrace, Tracer } from '../../../clients/client/index.ts';
+import { loadPackage } from '../runtime/load-package.ts';
 
 /** The part of `@opentelemetry/api` that the client uses. */
 export interface OpenTelemetryApi {

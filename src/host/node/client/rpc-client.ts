@@ -1,6 +1,6 @@
 /** A client of one cluster's RPCs and nothing above them: little to load for programs that start for one request. */
-import { CALL_TIMEOUT_MS, Engine, Rpcs } from '../../../clients/client/index.js';
-import { type ClientOptions, settled } from './client-options.js';
+import { CALL_TIMEOUT_MS, Engine, Rpcs } from '../../../clients/client/index.ts';
+import { type ClientOptions, settled } from './client-options.ts';
 
 export interface RpcClient {
   readonly rpc: Rpcs;

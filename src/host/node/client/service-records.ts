@@ -1,5 +1,5 @@
 /** Endpoints by DNS, as etcd's tools find them: `_etcd-client-ssl._tcp` and `_etcd-client._tcp` of a domain. */
-import { NodeServiceResolver } from '../net/service-resolver.js';
+import { NodeServiceResolver } from '../net/service-resolver.ts';
 
 /** Where to look for the SRV records of a cluster. */
 export interface ServiceRecords {

@@ -2,11 +2,11 @@
 
 import type { Socket } from 'node:net';
 import { connect } from 'node:tls';
-import { MisconfiguredError } from '../../../clients/client/index.js';
-import { secure } from '../tls/connector.js';
-import { handshakeErrorText } from '../tls/go-errors.js';
-import type { TlsSource } from '../tls/reloading-files.js';
-import { defaultAuthorities } from './default-authorities.js';
+import { MisconfiguredError } from '../../../clients/client/index.ts';
+import { secure } from '../tls/connector.ts';
+import { handshakeErrorText } from '../tls/go-errors.ts';
+import type { TlsSource } from '../tls/reloading-files.ts';
+import { defaultAuthorities } from './default-authorities.ts';
 
 /** The same source, with the client's default authorities if it has none of its own. */
 export async function withAuthorities(

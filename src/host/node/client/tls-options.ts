@@ -8,10 +8,10 @@ import {
   rule,
   STRING,
   withWord,
-} from '../../../clients/client/index.js';
-import type { TlsSource } from '../tls/reloading-files.js';
-import { settingsToConnect } from '../tls/settings.js';
-import { warnOnce } from './warnings.js';
+} from '../../../clients/client/index.ts';
+import type { TlsSource } from '../tls/reloading-files.ts';
+import { settingsToConnect } from '../tls/settings.ts';
+import { warnOnce } from './warnings.ts';
 
 /** Certificates or a key in PEM format. */
 export type Pem = string | Uint8Array;
@@ -79,12 +79,12 @@ async function open(tls: TlsOptions): Promise<TlsSource> {
   const { caFile = '', certFile = '', keyFile = '', ca, cert, key, passphrase } = tls;
   const skipVerify = tls.skipVerify ?? tls.rejectUnauthorized === false;
   if ((ca ?? cert ?? key ?? passphrase) === undefined) {
-    const { ReloadingFiles } = await import('../tls/reloading-files.js');
+    const { ReloadingFiles } = await import('../tls/reloading-files.ts');
     return new ReloadingFiles(settingsToConnect({ caFile, certFile, keyFile, skipVerify }), {
       log: () => {},
     });
   }
-  const { TlsPems } = await import('../tls/tls-pems.js');
+  const { TlsPems } = await import('../tls/tls-pems.ts');
   const read = (pem: TlsOptions['ca'], file: string): Buffer | undefined => {
     if (pem !== undefined) return joined(pem);
     return file === '' ? undefined : readFileSync(file);

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { AUDIT_FILES, openAuditFile } from './audit-file.js';
+import { AUDIT_FILES, openAuditFile } from './audit-file.ts';
 
 test('the target of a link is rotated, also if it did not exist at the start', async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'quoin-audit-'));

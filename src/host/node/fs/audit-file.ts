@@ -12,9 +12,9 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import type { LogDestination } from '../log-destination.js';
-import { createIfMissing } from './owner.js';
-import { RotatingFile } from './rotating-file.js';
+import type { LogDestination } from '../log-destination.ts';
+import { createIfMissing } from './owner.ts';
+import { RotatingFile } from './rotating-file.ts';
 
 /** The file in use and the older ones share the size. */
 export const AUDIT_FILES = 5;

@@ -1,9 +1,9 @@
 /** A bbolt file on disk. */
 import { createHash } from 'node:crypto';
 import { closeSync, fstatSync, openSync } from 'node:fs';
-import type { Progress } from '../../../base/platform/index.js';
-import type { BoltSource } from '../../../store/bolt/index.js';
-import { ReadAhead } from './read-ahead.js';
+import type { Progress } from '../../../base/platform/index.ts';
+import type { BoltSource } from '../../../store/bolt/index.ts';
+import { ReadAhead } from './read-ahead.ts';
 
 const HASHED_BYTES = 256 * 1024;
 

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { DataDirInUseError, DataDirLock } from './data-dir-lock.js';
-import { dirPermissionProblem } from './data-dir-permission.js';
+import { DataDirInUseError, DataDirLock } from './data-dir-lock.ts';
+import { dirPermissionProblem } from './data-dir-permission.ts';
 
 let root = '';
 before(() => {
@@ -22,7 +22,7 @@ function makeDir(name: string): string {
 
 /** A process that locks the directory, says so, and stays. */
 function spawnHolder(dir: string): Promise<ChildProcess> {
-  const module = fileURLToPath(new URL('./data-dir-lock.js', import.meta.url));
+  const module = fileURLToPath(new URL('./data-dir-lock.ts', import.meta.url));
   const script = `
     const { DataDirLock } = await import(${JSON.stringify(module)});
     await DataDirLock.acquire(${JSON.stringify(dir)});
@@ -103,7 +103,7 @@ test('the lock dies with a killed process', async () => {
 });
 
 test('a lock does not keep the process alive', async () => {
-  const module = fileURLToPath(new URL('./data-dir-lock.js', import.meta.url));
+  const module = fileURLToPath(new URL('./data-dir-lock.ts', import.meta.url));
   const script = `await (await import(${JSON.stringify(module)})).DataDirLock.acquire(${JSON.stringify(makeDir('exit'))});`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', script], { stdio: 'inherit' });
   assert.equal(await new Promise((resolve) => child.once('exit', resolve)), 0);

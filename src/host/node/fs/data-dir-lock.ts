@@ -9,9 +9,9 @@ import * as fs from 'node:fs';
 import { createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { LogSink } from '../../../base/platform/index.js';
-import { tryLockFile } from './file-lock.js';
-import { createIfMissing, isInOthersDirectory, keepOwnersIn } from './owner.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { tryLockFile } from './file-lock.ts';
+import { createIfMissing, isInOthersDirectory, keepOwnersIn } from './owner.ts';
 
 /** Another process uses the directory. `message` is for the operator. */
 export class DataDirInUseError extends Error {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
-import { toBackendError } from '../lmdb/errors.js';
-import { diskSpaceOf } from './disk-space.js';
+import { toBackendError } from '../lmdb/errors.ts';
+import { diskSpaceOf } from './disk-space.ts';
 
 /** Calls `work` on a file system with these figures. */
 function on<T>(stats: object, work: () => T): T {

@@ -12,11 +12,11 @@ import type {
   DiskFile,
   DiskFileMode,
   DiskOperation,
-} from '../../../base/platform/index.js';
-import { DISK_ERROR_CODES, DiskError } from '../../../base/platform/index.js';
-import { serverWork } from '../runtime/deferred-work.js';
-import { makeFolder } from './make-folder.js';
-import { adoptCreated } from './owner.js';
+} from '../../../base/platform/index.ts';
+import { DISK_ERROR_CODES, DiskError } from '../../../base/platform/index.ts';
+import { serverWork } from '../runtime/deferred-work.ts';
+import { makeFolder } from './make-folder.ts';
+import { adoptCreated } from './owner.ts';
 
 const openFd = promisify(fs.open);
 const closeFd = promisify(fs.close);

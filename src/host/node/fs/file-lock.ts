@@ -5,7 +5,7 @@
  */
 
 import { dirname, join } from 'node:path';
-import { requireFor } from '../runtime/load-package.js';
+import { requireFor } from '../runtime/load-package.ts';
 
 interface Binding {
   tryLock(fd: number, offset: number, length: number, isExclusive: boolean): void;

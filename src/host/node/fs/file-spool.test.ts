@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/index.js';
-import { FileSpool } from './file-spool.js';
+import { tempDir } from '../../../../tests/support/harness/index.ts';
+import { FileSpool } from './file-spool.ts';
 
 test('written bytes can be read at any offset, and no file remains', async () => {
   const dir = tempDir('spool');

@@ -3,8 +3,8 @@
  * exits.
  */
 import { type FileHandle, open, unlink } from 'node:fs/promises';
-import type { BoltSource } from '../../../store/bolt/index.js';
-import { ReadAhead } from './read-ahead.js';
+import type { BoltSource } from '../../../store/bolt/index.ts';
+import { ReadAhead } from './read-ahead.ts';
 
 /** Otherwise the kernel would flush gigabytes at once, and stall a log on the same disk for seconds. */
 const UNSYNCED_BYTES_MAX = 4 * 1024 * 1024;

@@ -8,7 +8,7 @@
 import * as fs from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { promisify } from 'node:util';
-import type { LogSink } from '../../../base/platform/index.js';
+import type { LogSink } from '../../../base/platform/index.ts';
 
 type Content = Uint8Array | string;
 type Owner = Pick<fs.Stats, 'uid' | 'gid'>;

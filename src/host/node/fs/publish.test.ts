@@ -4,11 +4,11 @@ import fs from 'node:fs';
 import { relative } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { observing } from '../../../../tests/etcd/takeover/file-operations.js';
-import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
-import { FolderStore } from '../backup/folder-store.js';
-import { LmdbEnvironment } from '../lmdb/environment.js';
-import { publish, publishAsync } from './publish.js';
+import { observing } from '../../../../tests/etcd/takeover/file-operations.ts';
+import { tempDir } from '../../../../tests/support/harness/temp-dir.ts';
+import { FolderStore } from '../backup/folder-store.ts';
+import { LmdbEnvironment } from '../lmdb/environment.ts';
+import { publish, publishAsync } from './publish.ts';
 
 const skip = process.platform !== 'linux' && 'needs /proc';
 

@@ -5,7 +5,7 @@
  */
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { writeOwnedFileAsync } from './owner.js';
+import { writeOwnedFileAsync } from './owner.ts';
 
 /** A directory that may only be written, or whose file system has no such sync, is as durable as it can be made. */
 function ignoreUnsyncable(error: unknown): void {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/index.js';
-import { Prng } from '../../../base/stdx/index.js';
-import { ReadAhead } from './read-ahead.js';
+import { tempDir } from '../../../../tests/support/harness/index.ts';
+import { Prng } from '../../../base/stdx/index.ts';
+import { ReadAhead } from './read-ahead.ts';
 
 test("all kinds of reads return the file's content", () => {
   const path = join(tempDir('read-ahead'), 'file');

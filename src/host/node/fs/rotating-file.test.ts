@@ -14,8 +14,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { LogWriter } from '../log-writer.js';
-import { type LogRotation, RotatingFile } from './rotating-file.js';
+import { LogWriter } from '../log-writer.ts';
+import { type LogRotation, RotatingFile } from './rotating-file.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'quoin-rotate-'));
 after(() => rmSync(root, { recursive: true }));

@@ -8,11 +8,11 @@ import { readdir, readFile, rename, stat, unlink } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import type { LogDestination } from '../log-destination.js';
-import { type PoolUse, threadPool } from '../thread-pool.js';
-import { makeFolder } from './make-folder.js';
-import { createIfMissing } from './owner.js';
-import { publishContent } from './publish.js';
+import type { LogDestination } from '../log-destination.ts';
+import { type PoolUse, threadPool } from '../thread-pool.ts';
+import { makeFolder } from './make-folder.ts';
+import { createIfMissing } from './owner.ts';
+import { publishContent } from './publish.ts';
 
 export interface LogRotation {
   readonly bytesMax: number;

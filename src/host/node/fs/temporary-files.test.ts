@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { NodeTemporaryFiles } from './temporary-files.js';
+import { NodeTemporaryFiles } from './temporary-files.ts';
 
 test('a temporary file has no name, may be closed during a flush, and reports failures once', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'quoin-temporary-'));

@@ -1,10 +1,10 @@
 /** Temporary files in one of the member's directories, since the system's temporary directory may be held in memory. */
 import { close, constants, fdatasync, readSync, statSync, unlinkSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { LogSink, TemporaryFile, TemporaryFiles } from '../../../base/platform/index.js';
-import { threadPool } from '../thread-pool.js';
-import { diskSpaceOf } from './disk-space.js';
-import { openUntimed } from './open-untimed.js';
+import type { LogSink, TemporaryFile, TemporaryFiles } from '../../../base/platform/index.ts';
+import { threadPool } from '../thread-pool.ts';
+import { diskSpaceOf } from './disk-space.ts';
+import { openUntimed } from './open-untimed.ts';
 
 const { O_RDWR, O_CREAT, O_TRUNC } = constants;
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/index.js';
-import { readAssetFolder } from './asset-folder.js';
+import { tempDir } from '../../../../tests/support/harness/index.ts';
+import { readAssetFolder } from './asset-folder.ts';
 
 test('files are found at any depth, links are not followed, and a folder that is not there is none', async () => {
   const folder = tempDir('assets');

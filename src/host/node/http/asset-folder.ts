@@ -18,14 +18,14 @@ export async function readAssetFolder(folder: string): Promise<ReadonlyMap<strin
   return assets.size === 0 ? undefined : assets;
 }
 
-/** Reads `dist/NAME`, which is above this file both as it was compiled and as a part of a bundle. */
+/** Reads `dist/NAME`, from a bundle in `dist/package` or from this source file. */
 export async function readPage(
   name: 'console' | 'lab',
 ): Promise<ReadonlyMap<string, Uint8Array> | undefined> {
   // A user's own CommonJS bundle has no `import.meta`, and no pages.
   if (import.meta.url === undefined) return undefined;
   const here = dirname(fileURLToPath(import.meta.url));
-  const above = ['..', '../..', '../../../..'].map((up) => join(here, up, name));
+  const above = ['..', '../..', '../../../../dist'].map((up) => join(here, up, name));
   const folder = above.find((each) => existsSync(join(each, 'index.html')));
   return folder === undefined ? undefined : readAssetFolder(folder);
 }

@@ -3,15 +3,15 @@ import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { GrowingPool } from './growing-pool.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { GrowingPool } from './growing-pool.ts';
 import {
   POOL_BACKOFF_MS,
   POOL_DIALS_MAX,
   POOL_GUARANTEED,
   POOL_HANDSHAKE_PAUSE_MS,
   REST_MS,
-} from './limits.js';
+} from './limits.ts';
 
 class FakeSocket extends EventEmitter {
   path = '';

@@ -10,9 +10,9 @@ import type {
   HttpCallHandlers,
   OutgoingRequest,
   Timer,
-} from '../../../base/platform/index.js';
-import type { OpenConnections } from '../net/open-connections.js';
-import type { HttpDialler } from './http-caller.js';
+} from '../../../base/platform/index.ts';
+import type { OpenConnections } from '../net/open-connections.ts';
+import type { HttpDialler } from './http-caller.ts';
 import {
   POOL_BACKOFF_MS,
   POOL_DIALS_MAX,
@@ -21,8 +21,8 @@ import {
   POOL_HANDSHAKE_PAUSE_MS,
   POOL_MAX,
   REST_MS,
-} from './limits.js';
-import { PooledCall } from './pooled-call.js';
+} from './limits.ts';
+import { PooledCall } from './pooled-call.ts';
 
 export interface PoolParts {
   readonly dial: HttpDialler;

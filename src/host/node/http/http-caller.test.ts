@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { after, test } from 'node:test';
-import type { HttpCallHandlers } from '../../../base/platform/index.js';
-import { NodeHttpCaller } from './http-caller.js';
+import type { HttpCallHandlers } from '../../../base/platform/index.ts';
+import { NodeHttpCaller } from './http-caller.ts';
 
 const closing: (() => void)[] = [];
 after(() => {

@@ -10,9 +10,9 @@ import type {
   HttpCaller,
   HttpCallHandlers,
   OutgoingRequest,
-} from '../../../base/platform/index.js';
-import { OwnConnectionCall } from '../net/own-connection-call.js';
-import { REST_MS } from './limits.js';
+} from '../../../base/platform/index.ts';
+import { OwnConnectionCall } from '../net/own-connection-call.ts';
+import { REST_MS } from './limits.ts';
 
 /**
  * Connects to a server by its URL. Rejects, at once or later, if it cannot connect or `signal` aborts. It may

@@ -5,11 +5,11 @@
 import { type ClientRequest, get, type IncomingMessage } from 'node:http';
 import { get as getSecurely } from 'node:https';
 import type { Socket } from 'node:net';
-import type { HttpClient, HttpClientResponse } from '../../../base/platform/index.js';
-import { systemClock } from '../clock.js';
-import { dial } from '../net/dial.js';
-import { secure } from '../tls/connector.js';
-import type { TlsSource } from '../tls/reloading-files.js';
+import type { HttpClient, HttpClientResponse } from '../../../base/platform/index.ts';
+import { systemClock } from '../clock.ts';
+import { dial } from '../net/dial.ts';
+import { secure } from '../tls/connector.ts';
+import type { TlsSource } from '../tls/reloading-files.ts';
 
 /** A member's metrics take much less. */
 const BODY_BYTES_MAX = 4 * 1024 * 1024;

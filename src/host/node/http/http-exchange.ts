@@ -8,14 +8,14 @@ import type {
   BytesWriter,
   HttpRequest,
   HttpResponse,
-} from '../../../base/platform/index.js';
-import { noteActivity } from '../../../base/stdx/index.js';
-import { certifiedNameOf } from '../net/certified-socket.js';
-import { heldSince } from '../net/held-input.js';
-import { addressOf } from '../net/socket-address.js';
-import { SocketWriter } from '../net/socket-writer.js';
-import { framePart, writeChunk } from '../write-chunk.js';
-import type { OpenRequests } from './open-requests.js';
+} from '../../../base/platform/index.ts';
+import { noteActivity } from '../../../base/stdx/index.ts';
+import { certifiedNameOf } from '../net/certified-socket.ts';
+import { heldSince } from '../net/held-input.ts';
+import { addressOf } from '../net/socket-address.ts';
+import { SocketWriter } from '../net/socket-writer.ts';
+import { framePart, writeChunk } from '../write-chunk.ts';
+import type { OpenRequests } from './open-requests.ts';
 
 /** Writes an HTTP/1.1 response body. */
 export type HttpBodyWriter = BodyWriter & BytesWriter;

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { describe, test } from 'node:test';
 import { WebSocket } from 'ws';
-import type { HttpRequest, HttpResponse } from '../../../base/platform/index.js';
-import { createHttpServer, type HttpHandler, type UpgradeHandler } from './http-server.js';
+import type { HttpRequest, HttpResponse } from '../../../base/platform/index.ts';
+import { createHttpServer, type HttpHandler, type UpgradeHandler } from './http-server.ts';
 
 /** Sends bytes to a server that is given its sockets, and reads until it closes the connection. */
 async function exchange(handler: HttpHandler, request: string): Promise<string> {

@@ -1,13 +1,13 @@
 /** HTTP/1.1 by `node:http`, for sockets that the listener hands over. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import type { HttpRequest } from '../../../base/platform/index.js';
-import { clientInputOf } from '../net/client-input.js';
-import { noteIdle } from '../net/idle-connections.js';
-import { inputTurns } from '../net/input-turns.js';
-import { HttpExchange, type HttpReply, writeResponse } from './http-exchange.js';
-import { HEADER_BYTES_MAX, OpenRequests } from './open-requests.js';
-import { type NodeWebSocket, WebSocketAcceptor } from './web-socket.js';
+import type { HttpRequest } from '../../../base/platform/index.ts';
+import { clientInputOf } from '../net/client-input.ts';
+import { noteIdle } from '../net/idle-connections.ts';
+import { inputTurns } from '../net/input-turns.ts';
+import { HttpExchange, type HttpReply, writeResponse } from './http-exchange.ts';
+import { HEADER_BYTES_MAX, OpenRequests } from './open-requests.ts';
+import { type NodeWebSocket, WebSocketAcceptor } from './web-socket.ts';
 
 /** Returns the handler for a requested WebSocket, or undefined to serve the request without an upgrade. */
 export type UpgradeHandler = (request: HttpRequest) => ((socket: NodeWebSocket) => void) | undefined;

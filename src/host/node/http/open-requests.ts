@@ -10,8 +10,8 @@ import {
   type ClientInput,
   clientInputOf,
   unsentBytesOf,
-} from '../net/client-input.js';
-import { inputTurns } from '../net/input-turns.js';
+} from '../net/client-input.ts';
+import { inputTurns } from '../net/input-turns.ts';
 
 /** Maximum total size of a request's headers, the same as for HTTP/2. */
 export const HEADER_BYTES_MAX = 65_536;

@@ -1,10 +1,10 @@
 /** One short request of a pool. It uses the socket directly, because there may be thousands in a second. */
 import type { Socket } from 'node:net';
-import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../../base/platform/index.js';
-import { assert, MalformedError } from '../../../base/stdx/index.js';
-import { ResponseReader } from '../../../rpc/transport/index.js';
-import { headOf } from '../net/own-connection-call.js';
-import { hostOf } from './http-caller.js';
+import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../../base/platform/index.ts';
+import { assert, MalformedError } from '../../../base/stdx/index.ts';
+import { ResponseReader } from '../../../rpc/transport/index.ts';
+import { headOf } from '../net/own-connection-call.ts';
+import { hostOf } from './http-caller.ts';
 
 export class PooledCall implements HttpCall {
   readonly request: OutgoingRequest;

@@ -4,9 +4,9 @@
  * as if it had accepted it itself. A connection that sends nothing for `silenceMs` is closed, unless that is 0.
  */
 import type { Socket } from 'node:net';
-import type { ByteStream } from '../../../base/platform/index.js';
-import { rememberCertifiedName } from '../net/certified-socket.js';
-import { SocketStream } from '../net/socket-stream.js';
+import type { ByteStream } from '../../../base/platform/index.ts';
+import { rememberCertifiedName } from '../net/certified-socket.ts';
+import { SocketStream } from '../net/socket-stream.ts';
 
 export interface ConnectionHandlers {
   /** Called before anything is read from the socket. */

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { type HttpBodyWriter, writeResponse } from './http-exchange.js';
+import { type HttpBodyWriter, writeResponse } from './http-exchange.ts';
 
 test('each write of a response is one chunk, in the order of the calls', async (t) => {
   const body = (writer: HttpBodyWriter): void => {

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { eventually } from '../../../../tests/support/harness/wait.js';
-import type { HttpRequest, Respond } from '../../../base/platform/index.js';
-import { createHttpServer } from './http-server.js';
-import { parseShortHead } from './short-head.js';
-import { ShortRequests } from './short-requests.js';
+import { eventually } from '../../../../tests/support/harness/wait.ts';
+import type { HttpRequest, Respond } from '../../../base/platform/index.ts';
+import { createHttpServer } from './http-server.ts';
+import { parseShortHead } from './short-head.ts';
+import { ShortRequests } from './short-requests.ts';
 
 const HEAD = 'POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nContent-Length: 2';
 const request = (body: string, more = ''): string => `${HEAD}${more}\r\n\r\n${body}`;

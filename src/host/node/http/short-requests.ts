@@ -11,18 +11,18 @@ import type {
   HttpRequest,
   HttpResponse,
   Respond,
-} from '../../../base/platform/index.js';
-import { noteActivity } from '../../../base/stdx/index.js';
-import { systemClock } from '../clock.js';
-import { certifiedNameOf } from '../net/certified-socket.js';
-import { type ClientInput, clientInputOf, unsentBytesOf } from '../net/client-input.js';
-import { heldSince } from '../net/held-input.js';
-import { noteIdle } from '../net/idle-connections.js';
-import { addressOf } from '../net/socket-address.js';
-import { SocketWriter } from '../net/socket-writer.js';
-import { writeChunk } from '../write-chunk.js';
-import { HEAD_TIMEOUT_MS } from './http-server.js';
-import { parseShortHead, SHORT_BODY_BYTES_MAX, SHORT_HEAD_BYTES_MAX, type ShortHead } from './short-head.js';
+} from '../../../base/platform/index.ts';
+import { noteActivity } from '../../../base/stdx/index.ts';
+import { systemClock } from '../clock.ts';
+import { certifiedNameOf } from '../net/certified-socket.ts';
+import { type ClientInput, clientInputOf, unsentBytesOf } from '../net/client-input.ts';
+import { heldSince } from '../net/held-input.ts';
+import { noteIdle } from '../net/idle-connections.ts';
+import { addressOf } from '../net/socket-address.ts';
+import { SocketWriter } from '../net/socket-writer.ts';
+import { writeChunk } from '../write-chunk.ts';
+import { HEAD_TIMEOUT_MS } from './http-server.ts';
+import { parseShortHead, SHORT_BODY_BYTES_MAX, SHORT_HEAD_BYTES_MAX, type ShortHead } from './short-head.ts';
 
 export interface ShortRequestsOwner {
   handle(request: HttpRequest, respond: Respond): void;

@@ -2,9 +2,9 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { RawData, WebSocket, WebSocketServer } from 'ws';
-import { noteActivity } from '../../../base/stdx/index.js';
-import { CHUNK_BYTES, clientInputOf, unsentBytesOf } from '../net/client-input.js';
-import { headBytesOf } from './open-requests.js';
+import { noteActivity } from '../../../base/stdx/index.ts';
+import { CHUNK_BYTES, clientInputOf, unsentBytesOf } from '../net/client-input.ts';
+import { headBytesOf } from './open-requests.ts';
 
 /** Waiting writers resume when fewer bytes than this are unsent. */
 const DRAINED_BYTES = 32_768;

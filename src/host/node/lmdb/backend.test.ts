@@ -3,9 +3,9 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { ReplaceableBackend } from '../../../store/mvcc/index.js';
-import { backendConformance } from '../../../store/storage/backend/backend.conformance.js';
-import { LmdbBackend } from './backend.js';
+import type { ReplaceableBackend } from '../../../store/mvcc/index.ts';
+import { backendConformance } from '../../../store/storage/backend/backend.conformance.ts';
+import { LmdbBackend } from './backend.ts';
 
 function temporaryDir(): string {
   return mkdtempSync(join(tmpdir(), 'quoin-lmdb-'));

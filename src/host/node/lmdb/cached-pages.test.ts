@@ -3,12 +3,12 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, truncateSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { eventually } from '../../../../tests/support/harness/index.js';
-import { attempt, EMPTY_BYTES, whenLoaded } from '../../../base/stdx/index.js';
-import { TableScan } from '../../../store/mvcc/index.js';
-import { loadPackage } from '../runtime/load-package.js';
-import { LmdbBackend } from './backend.js';
-import { CorruptBackendError } from './check.js';
+import { eventually } from '../../../../tests/support/harness/index.ts';
+import { attempt, EMPTY_BYTES, whenLoaded } from '../../../base/stdx/index.ts';
+import { TableScan } from '../../../store/mvcc/index.ts';
+import { loadPackage } from '../runtime/load-package.ts';
+import { LmdbBackend } from './backend.ts';
+import { CorruptBackendError } from './check.ts';
 
 const MADV_DONTNEED = 4;
 const POSIX_FADV_DONTNEED = 4;

@@ -5,10 +5,10 @@
  */
 
 import { read } from 'node:fs';
-import { interruptFor, isAttempting } from '../../../base/stdx/index.js';
-import { threadPool } from '../thread-pool.js';
-import { type MappingCalls, mappingCalls } from './mapping-calls.js';
-import { REGION_BYTES, RecentAnswers } from './recent-answers.js';
+import { interruptFor, isAttempting } from '../../../base/stdx/index.ts';
+import { threadPool } from '../thread-pool.ts';
+import { type MappingCalls, mappingCalls } from './mapping-calls.ts';
+import { REGION_BYTES, RecentAnswers } from './recent-answers.ts';
 
 /** The file is mapped in windows, as it is read. No call crosses the boundary of a piece, and so none that of a window or a region. */
 const WINDOW_BYTES = 256 * 1024 * 1024;

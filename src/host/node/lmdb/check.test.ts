@@ -9,11 +9,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { Prng } from '../../../base/stdx/index.js';
-import { TABLES } from '../../../store/mvcc/index.js';
-import { LmdbBackend } from './backend.js';
-import { CorruptBackendError, checkLmdbFile } from './check.js';
-import { PAGE_BYTES_AT } from './layout.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { TABLES } from '../../../store/mvcc/index.ts';
+import { LmdbBackend } from './backend.ts';
+import { CorruptBackendError, checkLmdbFile } from './check.ts';
+import { PAGE_BYTES_AT } from './layout.ts';
 
 const DAMAGES = Number(process.env['QUOIN_LMDB_DAMAGES'] ?? 150);
 

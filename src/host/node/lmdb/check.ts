@@ -6,7 +6,7 @@
  * is used twice or free and used at once. Values have checksums of their own (`storage/backend/integrity`).
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { compareBytes, compareSlices, DamageError } from '../../../base/stdx/index.js';
+import { compareBytes, compareSlices, DamageError } from '../../../base/stdx/index.ts';
 import {
   FREE_TREE_AT,
   KEY_BYTES_AT,
@@ -25,7 +25,7 @@ import {
   TREE_BYTES,
   TREE_DEPTH_AT,
   TREE_ROOT_AT,
-} from './layout.js';
+} from './layout.ts';
 
 /** A database file whose structure is damaged. */
 export class CorruptBackendError extends DamageError {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/index.js';
-import { LmdbBackend } from './backend.js';
+import { tempDir } from '../../../../tests/support/harness/index.ts';
+import { LmdbBackend } from './backend.ts';
 
 const skip = process.platform !== 'linux' && 'only Linux has /proc';
 

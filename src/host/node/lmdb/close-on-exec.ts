@@ -1,6 +1,6 @@
 /** lmdb lets child processes inherit its descriptor of the database. They could read and change all data, and would keep a replaced file's space. */
 import { fstatSync } from 'node:fs';
-import { mappingCalls } from './mapping-calls.js';
+import { mappingCalls } from './mapping-calls.ts';
 
 /** Another thread may have freed a lower number after lmdb got its own. */
 const LATER_NUMBERS = 64;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
-import { CopyReader } from './copy-reader.js';
-import { LmdbEnvironment } from './environment.js';
+import { tempDir } from '../../../../tests/support/harness/temp-dir.ts';
+import { CopyReader } from './copy-reader.ts';
+import { LmdbEnvironment } from './environment.ts';
 
 test('a slice that is read during a commit in parts skips none of its records', async () => {
   const environment = await LmdbEnvironment.open(join(tempDir('copy'), 'db'));

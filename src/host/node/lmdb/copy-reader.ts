@@ -10,9 +10,9 @@ import {
   compareBytes,
   copyOf,
   type Loading,
-} from '../../../base/stdx/index.js';
-import { type BackendReader, TABLES, type Table, TableScan } from '../../../store/mvcc/index.js';
-import type { CommitObserver, LmdbEnvironment } from './environment.js';
+} from '../../../base/stdx/index.ts';
+import { type BackendReader, TABLES, type Table, TableScan } from '../../../store/mvcc/index.ts';
+import type { CommitObserver, LmdbEnvironment } from './environment.ts';
 
 /** Reading blocks the main thread. */
 const SLICE_MS = 4;

@@ -3,17 +3,17 @@ import fs, { readdirSync, statfsSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { observing } from '../../../../tests/etcd/takeover/file-operations.js';
-import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
-import { Prng } from '../../../base/stdx/index.js';
+import { observing } from '../../../../tests/etcd/takeover/file-operations.ts';
+import { tempDir } from '../../../../tests/support/harness/temp-dir.ts';
+import { Prng } from '../../../base/stdx/index.ts';
 import type {
   BackendSnapshot,
   BackendTransaction,
   DefragmentationControl,
   RunningDefragmentation,
   Table,
-} from '../../../store/mvcc/index.js';
-import { LmdbBackend } from './backend.js';
+} from '../../../store/mvcc/index.ts';
+import { LmdbBackend } from './backend.ts';
 
 const MIB = 1024 * 1024;
 const keyOf = (n: number): Uint8Array => Uint8Array.of(n >> 16, (n >> 8) & 255, n & 255);

@@ -5,18 +5,18 @@
  */
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { bytesText, DiskError } from '../../../base/platform/index.js';
+import { bytesText, DiskError } from '../../../base/platform/index.ts';
 import type {
   BackendTransaction,
   DefragmentationControl,
   RunningDefragmentation,
-} from '../../../store/mvcc/index.js';
-import { diskSpaceOf } from '../fs/disk-space.js';
-import { writeOwnedFileAsync } from '../fs/owner.js';
-import { type Change, CopyReader } from './copy-reader.js';
-import { LmdbEnvironment } from './environment.js';
-import { toDiskError } from './errors.js';
-import { removeLmdbFilesAsync } from './files.js';
+} from '../../../store/mvcc/index.ts';
+import { diskSpaceOf } from '../fs/disk-space.ts';
+import { writeOwnedFileAsync } from '../fs/owner.ts';
+import { type Change, CopyReader } from './copy-reader.ts';
+import { LmdbEnvironment } from './environment.ts';
+import { toDiskError } from './errors.ts';
+import { removeLmdbFilesAsync } from './files.ts';
 
 /** Unsynced pages count towards a container's memory, and a long sync delays those of the log. etcd syncs about every 12 MB. */
 const SYNC_BYTES = 16 * 1024 * 1024;

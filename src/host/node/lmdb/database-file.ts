@@ -1,8 +1,8 @@
 /** Reads bytes of a database file, and takes a read that fails for damage. */
 import { fstatSync, readSync } from 'node:fs';
-import { isAttempting } from '../../../base/stdx/index.js';
-import type { CachedPages } from './cached-pages.js';
-import { CorruptBackendError } from './check.js';
+import { isAttempting } from '../../../base/stdx/index.ts';
+import type { CachedPages } from './cached-pages.ts';
+import { CorruptBackendError } from './check.ts';
 
 export class DatabaseFile {
   /** The file may have been moved since it was opened. */

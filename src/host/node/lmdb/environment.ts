@@ -11,7 +11,7 @@
  */
 import { chmodSync, closeSync, constants, existsSync } from 'node:fs';
 import type { Database, DatabaseOptions, RootDatabase, RootDatabaseOptionsWithPath } from 'lmdb';
-import { assert, attempt, copyOf } from '../../../base/stdx/index.js';
+import { assert, attempt, copyOf } from '../../../base/stdx/index.ts';
 import {
   type BackendReader,
   type BackendSize,
@@ -19,26 +19,26 @@ import {
   type BackendTransaction,
   TABLES,
   type Table,
-} from '../../../store/mvcc/index.js';
-import { openUntimed } from '../fs/open-untimed.js';
-import { createIfMissing } from '../fs/owner.js';
-import { syncDirOf } from '../fs/publish.js';
-import { loadPackage } from '../runtime/load-package.js';
-import { CachedPages } from './cached-pages.js';
-import { checkLmdbFile } from './check.js';
-import { closeLmdbFileOnExec } from './close-on-exec.js';
-import { DatabaseFile } from './database-file.js';
-import { commitFailure, readFailure, toBackendError } from './errors.js';
-import { prepareLmdbFiles, rewriteMetaPages } from './files.js';
-import { withRoomForAnyKey } from './key-buffer.js';
-import { LastCommit, tablesOf } from './last-commit.js';
-import { LastKeys } from './last-keys.js';
-import { withLockInMemory } from './lock-in-memory.js';
-import { commitParts, FinishedReader, removeUnfinished } from './parts.js';
-import { Recorder } from './recorder.js';
-import { RootPages } from './root-pages.js';
-import { LmdbSnapshot } from './snapshot.js';
-import { LmdbTrees } from './trees.js';
+} from '../../../store/mvcc/index.ts';
+import { openUntimed } from '../fs/open-untimed.ts';
+import { createIfMissing } from '../fs/owner.ts';
+import { syncDirOf } from '../fs/publish.ts';
+import { loadPackage } from '../runtime/load-package.ts';
+import { CachedPages } from './cached-pages.ts';
+import { checkLmdbFile } from './check.ts';
+import { closeLmdbFileOnExec } from './close-on-exec.ts';
+import { DatabaseFile } from './database-file.ts';
+import { commitFailure, readFailure, toBackendError } from './errors.ts';
+import { prepareLmdbFiles, rewriteMetaPages } from './files.ts';
+import { withRoomForAnyKey } from './key-buffer.ts';
+import { LastCommit, tablesOf } from './last-commit.ts';
+import { LastKeys } from './last-keys.ts';
+import { withLockInMemory } from './lock-in-memory.ts';
+import { commitParts, FinishedReader, removeUnfinished } from './parts.ts';
+import { Recorder } from './recorder.ts';
+import { RootPages } from './root-pages.ts';
+import { LmdbSnapshot } from './snapshot.ts';
+import { LmdbTrees } from './trees.ts';
 
 const MAX_READERS = 1024;
 const NOTHING = (): void => {};

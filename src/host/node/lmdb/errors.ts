@@ -1,8 +1,8 @@
 /** Turns lmdb's errors into those of the backend port: damage, a full disk, or another failure of the disk. */
 import { dirname } from 'node:path';
-import { DiskError, type DiskErrorCode } from '../../../base/platform/index.js';
-import { diskSpaceOf } from '../fs/disk-space.js';
-import { CorruptBackendError, checkLmdbFile } from './check.js';
+import { DiskError, type DiskErrorCode } from '../../../base/platform/index.ts';
+import { diskSpaceOf } from '../fs/disk-space.ts';
+import { CorruptBackendError, checkLmdbFile } from './check.ts';
 
 /** With less free disk space than this, a failed commit is blamed on the full disk. */
 const FREE_BYTES_MIN = 1024 * 1024;

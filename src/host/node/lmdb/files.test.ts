@@ -11,8 +11,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { LmdbBackend } from './backend.js';
-import { holdLargeFile, removeLmdbFiles } from './files.js';
+import { LmdbBackend } from './backend.ts';
+import { holdLargeFile, removeLmdbFiles } from './files.ts';
 
 let dir = '';
 before(() => {

@@ -5,9 +5,9 @@
  */
 import { close, closeSync, fdatasyncSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { DiskError } from '../../../base/platform/index.js';
-import { writeOwnedFile } from '../fs/owner.js';
-import type { MetaPages } from './check.js';
+import { DiskError } from '../../../base/platform/index.ts';
+import { writeOwnedFile } from '../fs/owner.ts';
+import type { MetaPages } from './check.ts';
 
 export const LOCK_SUFFIX = '-lock';
 

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { DiskError } from '../../../base/platform/index.js';
-import type { BackendTransaction } from '../../../store/mvcc/index.js';
-import { LmdbBackend } from './backend.js';
+import { DiskError } from '../../../base/platform/index.ts';
+import type { BackendTransaction } from '../../../store/mvcc/index.ts';
+import { LmdbBackend } from './backend.ts';
 
 const PUTS = 1500;
 

@@ -3,8 +3,8 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeSync } fro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { CorruptBackendError } from './check.js';
-import { LmdbEnvironment } from './environment.js';
+import { CorruptBackendError } from './check.ts';
+import { LmdbEnvironment } from './environment.ts';
 
 test('a damaged key length neither overruns the buffer of a scan nor passes for a key', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'quoin-key-buffer-'));

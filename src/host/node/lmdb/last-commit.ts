@@ -2,9 +2,9 @@
  * Reads the records of the last commit that has ended. It needs no read transaction: lmdb leaves the pages of a commit alone
  * until the one after the next, which begins only after {@link LastCommit.advance}.
  */
-import { encodeUtf8, readUint64LE } from '../../../base/stdx/index.js';
-import { type BackendReader, type BackendSize, TABLES, type Table } from '../../../store/mvcc/index.js';
-import type { DatabaseFile } from './database-file.js';
+import { encodeUtf8, readUint64LE } from '../../../base/stdx/index.ts';
+import { type BackendReader, type BackendSize, TABLES, type Table } from '../../../store/mvcc/index.ts';
+import type { DatabaseFile } from './database-file.ts';
 import {
   FREE_TREE_AT,
   LAST_PAGE_AT,
@@ -14,8 +14,8 @@ import {
   TREE_LEAF_PAGES_AT,
   TREE_OVERFLOW_PAGES_AT,
   TREE_RECORDS_AT,
-} from './layout.js';
-import { type LmdbTree, LmdbTrees, treeAt } from './trees.js';
+} from './layout.ts';
+import { type LmdbTree, LmdbTrees, treeAt } from './trees.ts';
 
 const META_PAGES = 2;
 

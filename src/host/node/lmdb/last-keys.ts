@@ -5,8 +5,8 @@
  * the tracked key must never be too small.
  */
 
-import { compareBytes, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { TABLES, type Table } from '../../../store/mvcc/index.js';
+import { compareBytes, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { TABLES, type Table } from '../../../store/mvcc/index.ts';
 
 /** The part of a table that is needed to find its last key. */
 export interface KeyedStore {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { accessSync, constants, existsSync, readFileSync, statSync, utimesSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/index.js';
-import { LmdbBackend } from './backend.js';
-import { withLockInMemory } from './lock-in-memory.js';
+import { tempDir } from '../../../../tests/support/harness/index.ts';
+import { LmdbBackend } from './backend.ts';
+import { withLockInMemory } from './lock-in-memory.ts';
 
 function lacksSharedMemory(): string | false {
   try {

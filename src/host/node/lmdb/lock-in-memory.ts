@@ -7,7 +7,7 @@
  */
 import { mkdtempSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { LOCK_SUFFIX, writeLockFile } from './files.js';
+import { LOCK_SUFFIX, writeLockFile } from './files.ts';
 
 const SHARED_MEMORY = '/dev/shm';
 

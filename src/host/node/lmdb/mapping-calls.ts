@@ -1,6 +1,6 @@
 /** The calls of the C library for a mapped file, which Node.js does not offer. Addresses are plain numbers. */
 import { getSystemErrorName } from 'node:util';
-import { loadPackage } from '../runtime/load-package.js';
+import { loadPackage } from '../runtime/load-package.ts';
 
 const PROT_READ = 1;
 const MAP_SHARED = 1;

@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import type { BackendReader, BackendTransaction, Table } from '../../../store/mvcc/index.js';
-import { MemoryBackend } from '../../../store/storage/index.js';
-import { LmdbBackend } from './backend.js';
-import { commitParts, FinishedReader, removeUnfinished } from './parts.js';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import type { BackendReader, BackendTransaction, Table } from '../../../store/mvcc/index.ts';
+import { MemoryBackend } from '../../../store/storage/index.ts';
+import { LmdbBackend } from './backend.ts';
+import { commitParts, FinishedReader, removeUnfinished } from './parts.ts';
 
 const RECORDS = 12;
 const APPLIED = encodeUtf8('applied');

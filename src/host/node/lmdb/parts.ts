@@ -6,8 +6,8 @@
  * will write them again.
  */
 
-import { assert, compareBytes, copyOf, encodeUtf8, equalBytes } from '../../../base/stdx/index.js';
-import type { BackendReader, BackendTransaction, Table } from '../../../store/mvcc/index.js';
+import { assert, compareBytes, copyOf, encodeUtf8, equalBytes } from '../../../base/stdx/index.ts';
+import type { BackendReader, BackendTransaction, Table } from '../../../store/mvcc/index.ts';
 
 const MARK_KEY = encodeUtf8('unfinished');
 /** The number of records removed per commit after a crash. */

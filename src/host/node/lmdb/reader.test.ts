@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/index.js';
-import { EMPTY_BYTES, Prng } from '../../../base/stdx/index.js';
-import { type BackendReader, TABLES } from '../../../store/mvcc/index.js';
-import { LmdbBackend } from './backend.js';
-import { LmdbFileReader } from './reader.js';
+import { tempDir } from '../../../../tests/support/harness/index.ts';
+import { EMPTY_BYTES, Prng } from '../../../base/stdx/index.ts';
+import { type BackendReader, TABLES } from '../../../store/mvcc/index.ts';
+import { LmdbBackend } from './backend.ts';
+import { LmdbFileReader } from './reader.ts';
 
 function shown(reader: BackendReader, from: Uint8Array, to: Uint8Array | undefined): string[] {
   const lines: string[] = [];

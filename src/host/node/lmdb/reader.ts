@@ -1,13 +1,13 @@
 /** Reads the records of a database file without lmdb, which would make and write its lock file. */
 
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import type { BackendReader, Table } from '../../../store/mvcc/index.js';
-import { type CheckDepth, checkLmdbFile } from './check.js';
-import { DatabaseFile } from './database-file.js';
-import { MAIN_TREE_AT, META_BYTES, PAGE_BYTES_AT, TRANSACTION_AT } from './layout.js';
-import { FinishedReader } from './parts.js';
-import { type LmdbTree, LmdbTrees, treeAt } from './trees.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import type { BackendReader, Table } from '../../../store/mvcc/index.ts';
+import { type CheckDepth, checkLmdbFile } from './check.ts';
+import { DatabaseFile } from './database-file.ts';
+import { MAIN_TREE_AT, META_BYTES, PAGE_BYTES_AT, TRANSACTION_AT } from './layout.ts';
+import { FinishedReader } from './parts.ts';
+import { type LmdbTree, LmdbTrees, treeAt } from './trees.ts';
 
 const NO_TREE: LmdbTree = { root: 0, depth: 0 };
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { REGION_BYTES, RecentAnswers } from './recent-answers.js';
+import { REGION_BYTES, RecentAnswers } from './recent-answers.ts';
 
 const PAGE = 4096;
 

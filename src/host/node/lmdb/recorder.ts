@@ -1,5 +1,5 @@
-import { assert } from '../../../base/stdx/index.js';
-import type { BackendTransaction, Table } from '../../../store/mvcc/index.js';
+import { assert } from '../../../base/stdx/index.ts';
+import type { BackendTransaction, Table } from '../../../store/mvcc/index.ts';
 
 /** lmdb's limit with pages of 4 KiB. Revision keys have 17 bytes. */
 export const KEY_BYTES_MAX = 1978;

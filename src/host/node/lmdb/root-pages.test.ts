@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/index.js';
-import { LmdbBackend } from './backend.js';
-import { FREE_TREE_AT, LAST_PAGE_AT, MAIN_TREE_AT, PAGE_BYTES_AT, TRANSACTION_AT } from './layout.js';
-import { treeAt } from './trees.js';
+import { tempDir } from '../../../../tests/support/harness/index.ts';
+import { LmdbBackend } from './backend.ts';
+import { FREE_TREE_AT, LAST_PAGE_AT, MAIN_TREE_AT, PAGE_BYTES_AT, TRANSACTION_AT } from './layout.ts';
+import { treeAt } from './trees.ts';
 
 const pageOf = (file: Buffer): number => file.readUInt32LE(PAGE_BYTES_AT);
 const newest = (file: Buffer): number =>

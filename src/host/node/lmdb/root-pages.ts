@@ -3,10 +3,10 @@
  * the main tree. No checksum covers them, and a write that trusts a damaged one can crash, hang, or overwrite live pages.
  * They change only in a commit, so they are compared with what the last commit left.
  */
-import { readUint64LE } from '../../../base/stdx/index.js';
-import type { DatabaseFile } from './database-file.js';
-import { FREE_TREE_AT, MAIN_TREE_AT, META_BYTES, TRANSACTION_AT } from './layout.js';
-import { treeAt } from './trees.js';
+import { readUint64LE } from '../../../base/stdx/index.ts';
+import type { DatabaseFile } from './database-file.ts';
+import { FREE_TREE_AT, MAIN_TREE_AT, META_BYTES, TRANSACTION_AT } from './layout.ts';
+import { treeAt } from './trees.ts';
 
 interface Part {
   readonly bytes: Uint8Array;

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/index.js';
-import { crc32c, EMPTY_BYTES, encodeUtf8, Prng } from '../../../base/stdx/index.js';
-import { type BackendReader, OUTLINED_BYTES_MAX } from '../../../store/mvcc/index.js';
-import { LmdbBackend } from './backend.js';
-import { CorruptBackendError } from './check.js';
+import { tempDir } from '../../../../tests/support/harness/index.ts';
+import { crc32c, EMPTY_BYTES, encodeUtf8, Prng } from '../../../base/stdx/index.ts';
+import { type BackendReader, OUTLINED_BYTES_MAX } from '../../../store/mvcc/index.ts';
+import { LmdbBackend } from './backend.ts';
+import { CorruptBackendError } from './check.ts';
 
 async function opened(t: TestContext): Promise<LmdbBackend> {
   const backend = await LmdbBackend.open(join(tempDir('lmdb'), 'db'));

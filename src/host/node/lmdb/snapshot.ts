@@ -1,15 +1,15 @@
 /** A read transaction as the port's view. The library only keeps its pages, which are read from the file. */
 
-import { assert } from '../../../base/stdx/index.js';
+import { assert } from '../../../base/stdx/index.ts';
 import {
   type BackendReader,
   type BackendSnapshot,
   OUTLINED_BYTES_MAX,
   type Table,
-} from '../../../store/mvcc/index.js';
-import type { TableTrees } from './last-commit.js';
-import { FinishedReader } from './parts.js';
-import type { LmdbTree, LmdbTrees } from './trees.js';
+} from '../../../store/mvcc/index.ts';
+import type { TableTrees } from './last-commit.ts';
+import { FinishedReader } from './parts.ts';
+import type { LmdbTree, LmdbTrees } from './trees.ts';
 
 /** An open read transaction, whose pages lmdb will not reuse. */
 export interface HeldTransaction {

@@ -13,8 +13,8 @@ import {
   readUint32LE,
   readUint64LE,
   takeBlockFor,
-} from '../../../base/stdx/index.js';
-import type { DatabaseFile } from './database-file.js';
+} from '../../../base/stdx/index.ts';
+import type { DatabaseFile } from './database-file.ts';
 import {
   KEY_BYTES_AT,
   NODE_FLAGS_AT,
@@ -26,7 +26,7 @@ import {
   PageFlag,
   TREE_DEPTH_AT,
   TREE_ROOT_AT,
-} from './layout.js';
+} from './layout.ts';
 
 /** Two megabytes, enough for the branches of a database of a few hundred megabytes. */
 const BRANCHES_KEPT = 512;

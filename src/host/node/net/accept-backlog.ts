@@ -3,7 +3,7 @@
  * need seconds for a crowd, and a health probe would wait behind it.
  */
 import { type Server, Socket } from 'node:net';
-import { loadPackage } from '../runtime/load-package.js';
+import { loadPackage } from '../runtime/load-package.ts';
 
 /** So many take a few milliseconds. */
 const ACCEPTED_AT_ONCE = 64;

@@ -4,7 +4,7 @@
  */
 import { rmSync, statSync } from 'node:fs';
 import { connect, type ListenOptions, type Server } from 'node:net';
-import { resolveHost } from './host-resolver.js';
+import { resolveHost } from './host-resolver.ts';
 
 export type ListenTarget =
   { readonly host: string; readonly port: number; readonly reusePort?: boolean } | { readonly path: string };

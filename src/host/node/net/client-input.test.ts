@@ -3,11 +3,11 @@ import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { UNLIMITED_PLAN } from '../../../base/memory/index.js';
-import { createHttpServer } from '../http/http-server.js';
-import { ClientInput } from './client-input.js';
-import { HeldMemory } from './held-memory.js';
-import { InputTurns, TURN_MS } from './input-turns.js';
+import { UNLIMITED_PLAN } from '../../../base/memory/index.ts';
+import { createHttpServer } from '../http/http-server.ts';
+import { ClientInput } from './client-input.ts';
+import { HeldMemory } from './held-memory.ts';
+import { InputTurns, TURN_MS } from './input-turns.ts';
 
 const KB = 1000;
 

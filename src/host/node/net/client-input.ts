@@ -1,8 +1,8 @@
 /** Stands between a client's socket and its protocol. It makes large chunks take turns, and has the connection's memory counted. */
 import type { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
-import type { HeldMemory, Holder } from './held-memory.js';
-import { type InputTurns, inputTurns, type WaitingInput } from './input-turns.js';
+import type { HeldMemory, Holder } from './held-memory.ts';
+import { type InputTurns, inputTurns, type WaitingInput } from './input-turns.ts';
 
 /** A smaller chunk never waits, so that probes and renewals pass a flood. */
 const LARGE_BYTES_MIN = 2048;

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { Socket } from 'node:net';
 import { test } from 'node:test';
 import { TLSSocket } from 'node:tls';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { ConnectionReserve, RESERVE_PLACES, RESERVE_WAITING_MAX } from './connection-reserve.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { ConnectionReserve, RESERVE_PLACES, RESERVE_WAITING_MAX } from './connection-reserve.ts';
 
 function setUp() {
   const clock = new ManualClock();

@@ -7,7 +7,7 @@
  * in a queue, unread and therefore cheaply. At other times they are refused, which makes their clients back off.
  */
 import type { Socket } from 'node:net';
-import type { Clock } from '../../../base/platform/index.js';
+import type { Clock } from '../../../base/platform/index.ts';
 
 /** These take 4.6 MB with TLS, and the waiting ones about 3 MB. */
 export const RESERVE_PLACES = 64;

@@ -1,13 +1,13 @@
 /** Outgoing connections as byte streams. */
-import type { ByteStream } from '../../../base/platform/index.js';
-import { refusalFrames } from '../../../rpc/transport/index.js';
-import { secure } from '../tls/connector.js';
-import type { TlsSource } from '../tls/reloading-files.js';
-import { type ConnectTarget, dial } from './dial.js';
-import { PendingStream } from './pending-stream.js';
-import { SocketStream } from './socket-stream.js';
+import type { ByteStream } from '../../../base/platform/index.ts';
+import { refusalFrames } from '../../../rpc/transport/index.ts';
+import { secure } from '../tls/connector.ts';
+import type { TlsSource } from '../tls/reloading-files.ts';
+import { type ConnectTarget, dial } from './dial.ts';
+import { PendingStream } from './pending-stream.ts';
+import { SocketStream } from './socket-stream.ts';
 
-export type { ConnectTarget } from './dial.js';
+export type { ConnectTarget } from './dial.ts';
 
 export interface TlsTarget {
   /** Where to connect to. */

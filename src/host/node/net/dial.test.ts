@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { after, test } from 'node:test';
-import { eventually, freePort } from '../../../../tests/support/harness/index.js';
-import { dial, dialFirst } from './dial.js';
+import { eventually, freePort } from '../../../../tests/support/harness/index.ts';
+import { dial, dialFirst } from './dial.ts';
 
 const servers: Server[] = [];
 after(() => {

@@ -31,7 +31,7 @@ function inTurns(addresses: readonly string[]): string[] {
 async function targetsOf(target: ConnectTarget): Promise<readonly ConnectTarget[]> {
   if ('path' in target || isIP(target.host) !== 0) return [target];
   // Only names need DNS.
-  const { addressesOf } = await import('./host-resolver.js');
+  const { addressesOf } = await import('./host-resolver.ts');
   return inTurns(await addressesOf(target.host)).map((host) => ({ ...target, host }));
 }
 

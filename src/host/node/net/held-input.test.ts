@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { test } from 'node:test';
-import { eventually, sleep } from '../../../../tests/support/harness/index.js';
-import { systemClock } from '../clock.js';
-import { heldSince, holdInput, releaseInput } from './held-input.js';
+import { eventually, sleep } from '../../../../tests/support/harness/index.ts';
+import { systemClock } from '../clock.ts';
+import { heldSince, holdInput, releaseInput } from './held-input.ts';
 
 test('each held chunk has its own time of arrival, and later ones have none', async (t) => {
   const server = createServer().listen(0, '127.0.0.1');

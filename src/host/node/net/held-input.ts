@@ -3,7 +3,7 @@
  * delivers the same chunks.
  */
 import type { Socket } from 'node:net';
-import { systemClock } from '../clock.js';
+import { systemClock } from '../clock.ts';
 
 /** Chunks that arrive within this time share a mark. */
 const MARK_MS = 10;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { UNLIMITED_PLAN } from '../../../base/memory/index.js';
-import { HeldMemory } from './held-memory.js';
+import { UNLIMITED_PLAN } from '../../../base/memory/index.ts';
+import { HeldMemory } from './held-memory.ts';
 
 const MB = 1e6;
 

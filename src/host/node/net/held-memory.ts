@@ -3,8 +3,8 @@
  * waits for its turn, and unread responses. The stream limit and the windows keep an ordinary client's part small. If the sum
  * still does not fit, `OpenConnections` closes connections (docs/decisions/0013-fair-shares.md).
  */
-import type { MemoryPlan } from '../../../base/memory/index.js';
-import { noteActivity } from '../../../base/stdx/index.js';
+import type { MemoryPlan } from '../../../base/memory/index.ts';
+import { noteActivity } from '../../../base/stdx/index.ts';
 
 /** This much is a part of an idle connection's size. */
 const INCLUDED_BYTES = 3072;

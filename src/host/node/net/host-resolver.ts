@@ -1,9 +1,9 @@
 /** Host names to addresses, and back, by the system's resolver. */
 import { lookup, lookupService, Resolver } from 'node:dns/promises';
 import { isIP, type LookupFunction } from 'node:net';
-import { canonicalAddress } from '../../../base/stdx/index.js';
-import { threadPool } from '../thread-pool.js';
-import { SharedLookups } from './shared-lookups.js';
+import { canonicalAddress } from '../../../base/stdx/index.ts';
+import { threadPool } from '../thread-pool.ts';
+import { SharedLookups } from './shared-lookups.ts';
 
 const REVERSE_TIMEOUT_MS = 1000;
 

@@ -2,7 +2,7 @@
  * Limits the time that clients' large chunks take in one event-loop iteration. Node.js reads up to 2 MiB from every socket before
  * it does anything else, so a few connections could keep heartbeats and health checks waiting for seconds.
  */
-import { realImmediate } from '../runtime/deferred-work.js';
+import { realImmediate } from '../runtime/deferred-work.ts';
 
 /** An iteration under ordinary load takes a few milliseconds, and a request needs several iterations. */
 export const TURN_MS = 20;

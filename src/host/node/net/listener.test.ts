@@ -3,8 +3,8 @@ import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import koffi from 'koffi';
-import { eventually } from '../../../../tests/support/harness/wait.js';
-import { listenClient } from './listener.js';
+import { eventually } from '../../../../tests/support/harness/wait.ts';
+import { listenClient } from './listener.ts';
 
 const HANG_UP = {
   onHttp2: (): void => {},

@@ -1,14 +1,14 @@
 /** One listening address for HTTP/2 and HTTP/1.1, in plain text, by TLS, or both. */
 
 import { createServer, type Socket } from 'node:net';
-import { type ConnectionHandlers, chooseProtocol, chooseSecurity } from '../http/protocol-choice.js';
-import { TlsAcceptor, type TlsAcceptorOptions } from '../tls/acceptor.js';
-import { acceptBacklog } from './accept-backlog.js';
-import { bind, type ListenTarget } from './bind-address.js';
-import { noteIdle } from './idle-connections.js';
-import type { ConnectionSide } from './open-connections.js';
-import { hostPort } from './socket-address.js';
-import { CLIENT_KEEPALIVE } from './tcp-keepalive.js';
+import { type ConnectionHandlers, chooseProtocol, chooseSecurity } from '../http/protocol-choice.ts';
+import { TlsAcceptor, type TlsAcceptorOptions } from '../tls/acceptor.ts';
+import { acceptBacklog } from './accept-backlog.ts';
+import { bind, type ListenTarget } from './bind-address.ts';
+import { noteIdle } from './idle-connections.ts';
+import type { ConnectionSide } from './open-connections.ts';
+import { hostPort } from './socket-address.ts';
+import { CLIENT_KEEPALIVE } from './tcp-keepalive.ts';
 
 export interface Listener {
   /** The port in use (0 for a Unix socket). */

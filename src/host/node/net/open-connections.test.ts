@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { Socket } from 'node:net';
 import { test } from 'node:test';
-import { noteIdle } from './idle-connections.js';
-import { OpenConnections } from './open-connections.js';
+import { noteIdle } from './idle-connections.ts';
+import { OpenConnections } from './open-connections.ts';
 
 /** Opens sockets until one is refused, and returns their number; they stay open. */
 function fill(connections: OpenConnections, side: 'client' | 'peer'): Socket[] {

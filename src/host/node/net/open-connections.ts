@@ -6,14 +6,14 @@
  * reserved connections.
  */
 import type { Socket } from 'node:net';
-import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
-import { type LogSink, Refusals } from '../../../base/platform/index.js';
-import type { ServerCall } from '../../../rpc/transport/index.js';
-import { systemClock } from '../clock.js';
-import { ClientInput } from './client-input.js';
-import { ConnectionReserve } from './connection-reserve.js';
-import { HeldMemory } from './held-memory.js';
-import { closeIdle } from './idle-connections.js';
+import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.ts';
+import { type LogSink, Refusals } from '../../../base/platform/index.ts';
+import type { ServerCall } from '../../../rpc/transport/index.ts';
+import { systemClock } from '../clock.ts';
+import { ClientInput } from './client-input.ts';
+import { ConnectionReserve } from './connection-reserve.ts';
+import { HeldMemory } from './held-memory.ts';
+import { closeIdle } from './idle-connections.ts';
 
 /** Descriptors that connections from each side leave free. */
 const KEPT_FREE = { client: 150, peer: 90 } as const;

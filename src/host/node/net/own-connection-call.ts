@@ -3,12 +3,12 @@
  * the socket directly, because `node:http` would double the time spent on each message.
  */
 import type { Socket } from 'node:net';
-import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../../base/platform/index.js';
-import { MalformedError } from '../../../base/stdx/index.js';
-import { ResponseReader } from '../../../rpc/transport/index.js';
-import { LAST_CHUNK, writeChunk } from '../write-chunk.js';
-import { SocketWriter } from './socket-writer.js';
-import { takeChunks } from './take-chunks.js';
+import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../../base/platform/index.ts';
+import { MalformedError } from '../../../base/stdx/index.ts';
+import { ResponseReader } from '../../../rpc/transport/index.ts';
+import { LAST_CHUNK, writeChunk } from '../write-chunk.ts';
+import { SocketWriter } from './socket-writer.ts';
+import { takeChunks } from './take-chunks.ts';
 
 /** Visible characters, spaces, and what ISO-8859-1 has beyond ASCII. */
 const HEADER_VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ByteStream, ByteStreamHandlers } from '../../../base/platform/index.js';
-import { PendingStream } from './pending-stream.js';
+import type { ByteStream, ByteStreamHandlers } from '../../../base/platform/index.ts';
+import { PendingStream } from './pending-stream.ts';
 
 class Recorder implements ByteStream {
   readonly remoteAddress = 'recorder';

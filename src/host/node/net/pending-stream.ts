@@ -1,7 +1,7 @@
 /** A byte stream for a connection in progress. Writes are buffered, and sent first once it is established. */
-import type { ByteStream, ByteStreamHandlers } from '../../../base/platform/index.js';
-import { connectionErrorText } from '../tls/go-errors.js';
-import { LINGER_MS } from './socket-stream.js';
+import type { ByteStream, ByteStreamHandlers } from '../../../base/platform/index.ts';
+import { connectionErrorText } from '../tls/go-errors.ts';
+import { LINGER_MS } from './socket-stream.ts';
 
 const UNSET: ByteStreamHandlers = { onData: () => {}, onDrain: () => {}, onClose: () => {} };
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { DnsServer } from '../../../../tests/support/fixtures/dns-server.js';
-import { NodeServiceResolver, searchListOf } from './service-resolver.js';
+import { DnsServer } from '../../../../tests/support/fixtures/dns-server.ts';
+import { NodeServiceResolver, searchListOf } from './service-resolver.ts';
 
 const RECORDS = [
   { host: 'one.test', port: 2380 },

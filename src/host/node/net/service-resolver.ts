@@ -3,8 +3,8 @@ import { Resolver } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
-import { resolveHost } from './host-resolver.js';
-import { hostPort } from './socket-address.js';
+import { resolveHost } from './host-resolver.ts';
+import { hostPort } from './socket-address.ts';
 
 export interface ServiceRecord {
   readonly host: string;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { ThreadPool } from '../thread-pool.js';
-import { SharedLookups } from './shared-lookups.js';
+import { ThreadPool } from '../thread-pool.ts';
+import { SharedLookups } from './shared-lookups.ts';
 
 /** One lookup runs at a time, beside one of a name that has timed out. Each counts as slow. */
 function open() {

@@ -2,7 +2,7 @@
  * Keeps slow name lookups from delaying others. The system's resolver needs a thread and cannot be interrupted, so callers
  * share one pending lookup per name, and names whose lookups time out have threads of their own.
  */
-import type { ThreadPool } from '../thread-pool.js';
+import type { ThreadPool } from '../thread-pool.ts';
 
 /** A working name server has responded by then. Members give up a connection after two seconds. */
 const SLOW_MS = 250;

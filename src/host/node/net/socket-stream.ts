@@ -3,12 +3,12 @@
  * memory: the pure code then sees one kind of array, which V8 optimises better.
  */
 import type { Socket } from 'node:net';
-import type { ByteStream, ByteStreamHandlers } from '../../../base/platform/index.js';
-import { noteActivity } from '../../../base/stdx/index.js';
-import { connectionErrorText } from '../tls/go-errors.js';
-import { addressOf } from './socket-address.js';
-import { SocketWriter } from './socket-writer.js';
-import { takeChunks } from './take-chunks.js';
+import type { ByteStream, ByteStreamHandlers } from '../../../base/platform/index.ts';
+import { noteActivity } from '../../../base/stdx/index.ts';
+import { connectionErrorText } from '../tls/go-errors.ts';
+import { addressOf } from './socket-address.ts';
+import { SocketWriter } from './socket-writer.ts';
+import { takeChunks } from './take-chunks.ts';
 
 /** Until the owner has set its handlers nothing is read, and an early end is kept for it. */
 const UNSET: ByteStreamHandlers = { onData: () => {}, onDrain: () => {}, onClose: () => {} };

@@ -4,9 +4,9 @@ import { closeSync, openSync, statSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/index.js';
-import { Prng } from '../../../base/stdx/index.js';
-import { SocketWriter } from './socket-writer.js';
+import { tempDir } from '../../../../tests/support/harness/index.ts';
+import { Prng } from '../../../base/stdx/index.ts';
+import { SocketWriter } from './socket-writer.ts';
 
 async function pair(t: TestContext): Promise<{ near: Socket; far: Socket; writer: SocketWriter }> {
   const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');

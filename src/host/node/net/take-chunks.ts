@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { serverWork } from '../runtime/deferred-work.js';
-import { clientInputOf } from './client-input.js';
+import { serverWork } from '../runtime/deferred-work.ts';
+import { clientInputOf } from './client-input.ts';
 
 /**
  * Like `socket.on('data', take)`, for a socket without other readers. A flowing stream would only pass the chunk on and

@@ -1,5 +1,5 @@
 /** The controls of glibc's allocator, which keeps freed memory unless it is told otherwise. Other C libraries have none. */
-import { loadPackage } from './load-package.js';
+import { loadPackage } from './load-package.ts';
 
 /** The parameters of `mallopt`. */
 const M_TRIM_THRESHOLD = -1;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { AnonymousMemory } from './anonymous-memory.js';
+import { AnonymousMemory } from './anonymous-memory.ts';
 
 const statusOf = (anonymous: number, swapped = 0): string =>
   `VmRSS:\t${9000 + anonymous} kB\nRssAnon:\t${anonymous} kB\nRssFile:\t9000 kB\nVmSwap:\t${swapped} kB\n`;

@@ -1,6 +1,6 @@
 /** Measures the memory that the kernel cannot reclaim. Unlike the member's own accounts, this shows a leak wherever it is. */
-import { readSystemFile } from './control-groups.js';
-import { anonymousBytes } from './memory-limit.js';
+import { readSystemFile } from './control-groups.ts';
+import { anonymousBytes } from './memory-limit.ts';
 
 const SAMPLE_MS = 10_000;
 /** They span five minutes, which outlasts a burst of requests and its garbage. */

@@ -6,12 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { compileFile, loadCompiled } from './compiled-file.js';
+import { compileFile, loadCompiled } from './compiled-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quoin-compiled-'));
 after(() => rmSync(folder, { recursive: true }));
 
-const MODULE = fileURLToPath(new URL('./compiled-file.js', import.meta.url));
+const MODULE = fileURLToPath(new URL('./compiled-file.ts', import.meta.url));
 
 function fileWith(name: string, text: string): string {
   const path = join(folder, name);

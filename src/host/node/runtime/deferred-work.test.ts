@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextIteration } from 'node:timers/promises';
-import { DeferredWork, LONE_ITERATIONS, UNCHECKED_EVENTS } from './deferred-work.js';
+import { DeferredWork, LONE_ITERATIONS, UNCHECKED_EVENTS } from './deferred-work.ts';
 
 /** Handles an event that defers work, and returns whether that work has run at the end of the event. */
 function runsAtOnce(work: DeferredWork): boolean {

@@ -4,7 +4,7 @@
  * of the event, which saves a lone request two immediates (docs/decisions/0012-the-quiet-path.md).
  */
 import { setImmediate } from 'node:timers';
-import { noteActivity, untilDamage } from '../../../base/stdx/index.js';
+import { noteActivity, untilDamage } from '../../../base/stdx/index.ts';
 
 /** Captured at load time, because fake timers in a program's tests would otherwise block every socket write. */
 export const realImmediate = setImmediate;

@@ -4,8 +4,8 @@
  */
 import { constants, existsSync, readdirSync, readlinkSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { readSystemFile } from './control-groups.js';
-import { isHeapSizeGiven } from './heap-limit.js';
+import { readSystemFile } from './control-groups.ts';
+import { isHeapSizeGiven } from './heap-limit.ts';
 
 const O_CLOEXEC = 0o2000000;
 

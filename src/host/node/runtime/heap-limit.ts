@@ -2,7 +2,7 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { resourceLimits } from 'node:worker_threads';
-import { nodeOptions } from './node-options.js';
+import { nodeOptions } from './node-options.ts';
 
 const MIB = 2 ** 20;
 /** V8 reports the sum of both generations. By default the young one is at most this share of the memory that Node.js sees. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/index.js';
+import { tempDir } from '../../../../tests/support/harness/index.ts';
 
 const skip = process.platform === 'linux' ? false : 'there is no /proc here';
 
@@ -12,8 +12,8 @@ test('an exit keeps its code although a thread hangs', { skip }, () => {
   const urlOf = (path: string): string => JSON.stringify(new URL(path, import.meta.url));
   const program = `
     import { readFile } from 'node:fs/promises';
-    import { catchMappedFileFaults } from ${urlOf('./mapped-file-fault.js')};
-    import { threadPool } from ${urlOf('../thread-pool.js')};
+    import { catchMappedFileFaults } from ${urlOf('./mapped-file-fault.ts')};
+    import { threadPool } from ${urlOf('../thread-pool.ts')};
     catchMappedFileFaults(() => 'crash');
     threadPool.run('backup', () => readFile(process.argv[1]));
     setInterval(() => threadPool.hasSlowCall && process.exit(3), 50);`;

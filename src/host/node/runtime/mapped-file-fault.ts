@@ -3,8 +3,8 @@
  * cannot handle them, so a C callback is registered. The thread that has the fault never continues.
  */
 import { constants } from 'node:os';
-import { threadPool } from '../thread-pool.js';
-import { loadPackage } from './load-package.js';
+import { threadPool } from '../thread-pool.ts';
+import { loadPackage } from './load-package.ts';
 
 const { SIGBUS, SIGSEGV, SIGABRT, SIGALRM } = constants.signals;
 const SIG_DFL = null;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { guardOf } from './memory-guard.js';
+import { guardOf } from './memory-guard.ts';
 
 const MIB = 2 ** 20;
 

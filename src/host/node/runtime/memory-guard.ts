@@ -5,11 +5,11 @@
 
 import { openSync, readSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
-import type { MemoryPlan } from '../../../base/memory/index.js';
-import { limitFreeBlocks, listenToActivity } from '../../../base/stdx/index.js';
-import { systemAllocator } from './allocator.js';
-import { exposeGc } from './collections.js';
-import { anonymousBytes } from './memory-limit.js';
+import type { MemoryPlan } from '../../../base/memory/index.ts';
+import { limitFreeBlocks, listenToActivity } from '../../../base/stdx/index.ts';
+import { systemAllocator } from './allocator.ts';
+import { exposeGc } from './collections.ts';
+import { anonymousBytes } from './memory-limit.ts';
 
 const MIB = 1024 * 1024;
 /** With more memory than this, the pace of V8's own collections is enough (`old-generation.ts`). */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { isHeapSizeGiven, oldGenerationBytes } from './heap-limit.js';
-import { freeBytes, systemLimit } from './memory-limit.js';
+import { isHeapSizeGiven, oldGenerationBytes } from './heap-limit.ts';
+import { freeBytes, systemLimit } from './memory-limit.ts';
 
 const MIB = 2 ** 20;
 const V1_NO_LIMIT = '9223372036854771712';
@@ -84,7 +84,7 @@ test("the heap's limit leaves out the young generation", () => {
 });
 
 test('a worker thread has the heap that it was given', () => {
-  const module = JSON.stringify(new URL('./heap-limit.js', import.meta.url).href);
+  const module = JSON.stringify(new URL('./heap-limit.ts', import.meta.url).href);
   const work = `import(${module}).then((heap) => console.log(String(heap.heapLimitBytes())))`;
   const program = `new worker_threads.Worker(${JSON.stringify(work)}, { eval: true, resourceLimits: { maxOldGenerationSizeMb: 90 } })`;
   const bytes = Number(execFileSync(process.execPath, ['-e', program], { encoding: 'utf8' }));

@@ -1,8 +1,8 @@
 /** Reads how much memory and heap this process may use. `base/memory` derives every budget from that. */
 import { totalmem } from 'node:os';
-import { type Memory, type MemoryPlan, memoryPlan } from '../../../base/memory/index.js';
-import { type ControlGroup, controlGroups, readSystemFile } from './control-groups.js';
-import { heapLimitBytes } from './heap-limit.js';
+import { type Memory, type MemoryPlan, memoryPlan } from '../../../base/memory/index.ts';
+import { type ControlGroup, controlGroups, readSystemFile } from './control-groups.ts';
+import { heapLimitBytes } from './heap-limit.ts';
 
 /** A container can be resized while it runs. Reading its limit takes several system calls. */
 const READ_MS = 10_000;

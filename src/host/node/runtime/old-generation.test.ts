@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { growthPercent, roomAfter } from './old-generation.js';
+import { growthPercent, roomAfter } from './old-generation.ts';
 
-const MODULE = new URL('./old-generation.js', import.meta.url).href;
+const MODULE = new URL('./old-generation.ts', import.meta.url).href;
 const MIB = 1024 * 1024;
 
 /** What a process asks of V8 at first, and when its heap has become large. */

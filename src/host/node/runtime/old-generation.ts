@@ -4,10 +4,10 @@
  * (docs/decisions/0003-young-generation.md).
  */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { onMajorCollection } from './collections.js';
-import { anonymousBytes } from './memory-limit.js';
-import { nodeOptions } from './node-options.js';
-import { promptCollection } from './spare-memory.js';
+import { onMajorCollection } from './collections.ts';
+import { anonymousBytes } from './memory-limit.ts';
+import { nodeOptions } from './node-options.ts';
+import { promptCollection } from './spare-memory.ts';
 
 /**
  * The headroom of the heap follows the load, so that the heap is marked about this often. A marking takes some 50 ms of

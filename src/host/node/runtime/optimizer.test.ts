@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { OptimizerNeed } from './optimizer.js';
+import { OptimizerNeed } from './optimizer.ts';
 
 const at = (atMs: number, cpuMs: number, operations = 0) => ({ atMs, cpuMs, operations });
 
@@ -22,7 +22,7 @@ test('the optimizer is due at a high request rate, however little CPU time the p
 
 test('this V8 optimizes nothing for a small store or a quiet member, and does again later', () => {
   const program = `
-    import { postponeOptimizer, skipOptimizerFor } from '${new URL('./optimizer.js', import.meta.url).href}';
+    import { postponeOptimizer, skipOptimizerFor } from '${new URL('./optimizer.ts', import.meta.url).href}';
     const OPTIMIZED = 8;
     const becomesOptimized = (step) => {
       let sum = 0;
@@ -62,7 +62,7 @@ test('this V8 optimizes nothing for a small store or a quiet member, and does ag
 
 test('a function that became hot while the optimizer was off is fully optimized later', () => {
   const program = `
-    import { postponeOptimizer } from '${new URL('./optimizer.js', import.meta.url).href}';
+    import { postponeOptimizer } from '${new URL('./optimizer.ts', import.meta.url).href}';
     const step = (a, b) => (a + b) | 0;
     const isFullyOptimized = () => {
       for (let i = 0, sum = 0; i < 2_000_000; i++) sum = step(sum, i);

@@ -5,7 +5,7 @@
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
-import { nodeOptions } from './node-options.js';
+import { nodeOptions } from './node-options.ts';
 
 /** The load is measured over at least this time, after a garbage collection or else at the longer interval. */
 const MEASURED_MS_MIN = 500;

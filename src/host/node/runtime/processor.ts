@@ -1,6 +1,6 @@
-import type { Processor } from '../../../base/platform/index.js';
-import { systemClock } from '../clock.js';
-import { realImmediate } from './deferred-work.js';
+import type { Processor } from '../../../base/platform/index.ts';
+import { systemClock } from '../clock.ts';
+import { realImmediate } from './deferred-work.ts';
 
 function usedMs(): number {
   const { user, system } = process.cpuUsage();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RuntimeMetrics, withUsualLag } from './runtime-metrics.js';
+import { RuntimeMetrics, withUsualLag } from './runtime-metrics.ts';
 
 test("process and runtime metrics have Prometheus' standard names, each once", async () => {
   const text = await new RuntimeMetrics().text();

@@ -5,7 +5,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
-import { realImmediate } from './deferred-work.js';
+import { realImmediate } from './deferred-work.ts';
 
 /** The library samples the event loop every 10 ms by default, which would be most of an idle member's CPU time. */
 const LAG_SAMPLE_MS = 500;

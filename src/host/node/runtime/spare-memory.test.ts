@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { LoadEnds } from './spare-memory.js';
+import { LoadEnds } from './spare-memory.ts';
 
-const MODULE = new URL('./spare-memory.js', import.meta.url).href;
+const MODULE = new URL('./spare-memory.ts', import.meta.url).href;
 const MIB = 1024 * 1024;
 
 /** The numbers of the looks at which memory is given back, if the process has used so many ms between two of them. */
@@ -30,7 +30,7 @@ test('memory is given back once after each load, when it has been quiet for a wh
 const PROGRAM = `
   import { readFileSync } from 'node:fs';
   import { promptCollection } from '${MODULE}';
-  import { systemAllocator } from '${new URL('./allocator.js', import.meta.url).href}';
+  import { systemAllocator } from '${new URL('./allocator.ts', import.meta.url).href}';
   const anonymous = () => Number(/RssAnon:\\s+(\\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))[1]) * 1024;
   let all = Array.from({ length: 2048 }, () => new Uint8Array(65_536).fill(1));
   const kept = all.filter((_, i) => i % 16 === 0);

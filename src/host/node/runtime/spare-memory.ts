@@ -4,8 +4,8 @@
  */
 import { Buffer } from 'node:buffer';
 import { getHeapStatistics } from 'node:v8';
-import { dropUnusedBlocks } from '../../../base/stdx/index.js';
-import { systemAllocator } from './allocator.js';
+import { dropUnusedBlocks } from '../../../base/stdx/index.ts';
+import { systemAllocator } from './allocator.ts';
 
 /** The interval between load checks. */
 const LOOK_MS = 5000;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 
-const MODULE = new URL('./young-generation.js', import.meta.url).href;
+const MODULE = new URL('./young-generation.ts', import.meta.url).href;
 
 const MIB = 1024 * 1024;
 

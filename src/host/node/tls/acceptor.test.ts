@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connect as connectByTls } from 'node:tls';
-import { makeCertificate } from '../../../../tests/support/fixtures/node/certificate-fixture.js';
-import { eventually } from '../../../../tests/support/harness/wait.js';
-import { type Rejection, TlsAcceptor } from './acceptor.js';
-import { ReloadingFiles, TlsFileError } from './reloading-files.js';
-import { settingsToConnect } from './settings.js';
+import { makeCertificate } from '../../../../tests/support/fixtures/node/certificate-fixture.ts';
+import { eventually } from '../../../../tests/support/harness/wait.ts';
+import { type Rejection, TlsAcceptor } from './acceptor.ts';
+import { ReloadingFiles, TlsFileError } from './reloading-files.ts';
+import { settingsToConnect } from './settings.ts';
 
 const SILENT = { log: () => {} };
 const folder = mkdtempSync(join(tmpdir(), 'quoin-tls-'));

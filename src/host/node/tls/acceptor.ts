@@ -6,18 +6,18 @@
  */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { canonicalAddress, must } from '../../../base/stdx/index.js';
-import { addressOf } from '../net/socket-address.js';
-import { type AlternativeNames, alternativeNames, commonNameOf } from './certificate-names.js';
-import { exclusionOf, foreignAddress } from './client-checks.js';
-import { handshakeErrorText } from './go-errors.js';
-import { type HandshakeTap, tapHandshake } from './handshake-tap.js';
-import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS, TOO_MANY_HANDSHAKES } from './limits.js';
-import { closeWith } from './rejection.js';
-import type { ReloadingFiles, TlsMaterial } from './reloading-files.js';
-import { asksForCertificate } from './settings.js';
-import { distrustOf, type ShownCertificates, shownCertificates } from './shown-certificates.js';
-import { closeIfStuck } from './stuck-output.js';
+import { canonicalAddress, must } from '../../../base/stdx/index.ts';
+import { addressOf } from '../net/socket-address.ts';
+import { type AlternativeNames, alternativeNames, commonNameOf } from './certificate-names.ts';
+import { exclusionOf, foreignAddress } from './client-checks.ts';
+import { handshakeErrorText } from './go-errors.ts';
+import { type HandshakeTap, tapHandshake } from './handshake-tap.ts';
+import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS, TOO_MANY_HANDSHAKES } from './limits.ts';
+import { closeWith } from './rejection.ts';
+import type { ReloadingFiles, TlsMaterial } from './reloading-files.ts';
+import { asksForCertificate } from './settings.ts';
+import { distrustOf, type ShownCertificates, shownCertificates } from './shown-certificates.ts';
+import { closeIfStuck } from './stuck-output.ts';
 
 /** A rejected connection. */
 export interface Rejection {

@@ -1,6 +1,6 @@
 /** Trusted or intermediate certificate authorities, indexed by subject. */
 import { X509Certificate } from 'node:crypto';
-import { type ParsedCertificate, parseCertificate } from './parsed-certificate.js';
+import { type ParsedCertificate, parseCertificate } from './parsed-certificate.ts';
 
 export class AuthorityPool {
   readonly #bySubject = new Map<string, ParsedCertificate[]>();

@@ -1,6 +1,6 @@
 /** Finds the Certificate message in a handshake that OpenSSL has accepted (RFC 5246, 7.4.2; RFC 8446, 4.4.2). */
 import { type CipherGCMTypes, createDecipheriv, createHmac } from 'node:crypto';
-import type { HandshakeInput } from './handshake-tap.js';
+import type { HandshakeInput } from './handshake-tap.ts';
 
 const RECORD_HEADER_BYTES = 5;
 const CHANGE_CIPHER_SPEC = 20;

@@ -1,9 +1,9 @@
 /** Matches the names in a certificate by Go's rules: the common name never matches a host. */
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { canonicalAddress } from '../../../base/stdx/index.js';
-import { addressText } from './general-names.js';
-import type { ParsedCertificate } from './parsed-certificate.js';
+import { canonicalAddress } from '../../../base/stdx/index.ts';
+import { addressText } from './general-names.ts';
+import type { ParsedCertificate } from './parsed-certificate.ts';
 
 export interface AlternativeNames {
   readonly ips: readonly string[];

@@ -1,6 +1,6 @@
 /** Parts of a certificate that nothing here depends on, but for which Go refuses it if they are malformed. Each check throws. */
 import { isUtf8 } from 'node:buffer';
-import { DerReader, DerTag, explicitTag, implicitTag } from './der-reader.js';
+import { DerReader, DerTag, explicitTag, implicitTag } from './der-reader.ts';
 
 const URI = implicitTag(6);
 const UNCOMPRESSED_POINT = 4;

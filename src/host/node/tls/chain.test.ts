@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { makeCertificate } from '../../../../tests/support/fixtures/node/certificate-fixture.js';
-import { TestAuthority } from '../../../../tests/support/harness/pki.js';
-import { AuthorityPool } from './authority-pool.js';
-import { isForHost } from './certificate-names.js';
-import { verificationProblem } from './chain.js';
-import { SIGNATURE_CHECKS_MAX } from './limits.js';
-import { parseCertificate } from './parsed-certificate.js';
+import { makeCertificate } from '../../../../tests/support/fixtures/node/certificate-fixture.ts';
+import { TestAuthority } from '../../../../tests/support/harness/pki.ts';
+import { AuthorityPool } from './authority-pool.ts';
+import { isForHost } from './certificate-names.ts';
+import { verificationProblem } from './chain.ts';
+import { SIGNATURE_CHECKS_MAX } from './limits.ts';
+import { parseCertificate } from './parsed-certificate.ts';
 
 test('hosts are matched as Go matches them', async () => {
   const expected: readonly (readonly [

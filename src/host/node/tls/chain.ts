@@ -7,12 +7,12 @@
  * chains ourselves.
  */
 import type { KeyObject, X509Certificate } from 'node:crypto';
-import { AuthorityPool } from './authority-pool.js';
-import { hostMismatchText, isForHost } from './certificate-names.js';
-import { SIGNATURE_CHECKS_MAX } from './limits.js';
-import { constraintProblem } from './name-constraints.js';
-import type { ParsedCertificate } from './parsed-certificate.js';
-import { arePoliciesValid } from './policies.js';
+import { AuthorityPool } from './authority-pool.ts';
+import { hostMismatchText, isForHost } from './certificate-names.ts';
+import { SIGNATURE_CHECKS_MAX } from './limits.ts';
+import { constraintProblem } from './name-constraints.ts';
+import type { ParsedCertificate } from './parsed-certificate.ts';
+import { arePoliciesValid } from './policies.ts';
 
 /** The purpose for which a certificate is shown. */
 export type Purpose = 'client' | 'server';

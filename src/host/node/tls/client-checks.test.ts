@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { makeCertificate } from '../../../../tests/support/fixtures/node/certificate-fixture.js';
-import { alternativeNames, commonNameOf, hostMismatchText, isForHost } from './certificate-names.js';
-import { exclusionOf, foreignAddress } from './client-checks.js';
-import { RevocationList } from './revocation-list.js';
-import { settingsToConnect, type TlsSettings } from './settings.js';
-import { loadX509Library } from './x509-library.js';
+import { makeCertificate } from '../../../../tests/support/fixtures/node/certificate-fixture.ts';
+import { alternativeNames, commonNameOf, hostMismatchText, isForHost } from './certificate-names.ts';
+import { exclusionOf, foreignAddress } from './client-checks.ts';
+import { RevocationList } from './revocation-list.ts';
+import { settingsToConnect, type TlsSettings } from './settings.ts';
+import { loadX509Library } from './x509-library.ts';
 
 const SETTINGS = settingsToConnect({ caFile: '', certFile: '', keyFile: '', skipVerify: false });
 

@@ -2,10 +2,10 @@
  * Checks of a client's certificate beyond its chain, as in etcd: its name is allowed, and (for
  * members) it comes from where it says.
  */
-import { addressesOf, namesOf } from '../net/host-resolver.js';
-import { alternativeNames, commonNameOf, hostMismatchText, isForHost } from './certificate-names.js';
-import type { ParsedCertificate } from './parsed-certificate.js';
-import type { TlsSettings } from './settings.js';
+import { addressesOf, namesOf } from '../net/host-resolver.ts';
+import { alternativeNames, commonNameOf, hostMismatchText, isForHost } from './certificate-names.ts';
+import type { ParsedCertificate } from './parsed-certificate.ts';
+import type { TlsSettings } from './settings.ts';
 
 const NOT_ALLOWED = 'client certificate authentication failed';
 

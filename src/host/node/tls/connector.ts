@@ -2,13 +2,13 @@
 import { isIP, type Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { domainToASCII } from 'node:url';
-import { exclusionOf } from './client-checks.js';
-import { tapHandshake } from './handshake-tap.js';
-import { ignorePendingRecords } from './pending-records.js';
-import { closeWith } from './rejection.js';
-import type { TlsSource } from './reloading-files.js';
-import { distrustOf, type ShownCertificates, shownCertificates } from './shown-certificates.js';
-import { closeIfStuck } from './stuck-output.js';
+import { exclusionOf } from './client-checks.ts';
+import { tapHandshake } from './handshake-tap.ts';
+import { ignorePendingRecords } from './pending-records.ts';
+import { closeWith } from './rejection.ts';
+import type { TlsSource } from './reloading-files.ts';
+import { distrustOf, type ShownCertificates, shownCertificates } from './shown-certificates.ts';
+import { closeIfStuck } from './stuck-output.ts';
 
 /** The name that the server must have. An internationalised name is converted to its DNS form. */
 function asciiName(serverName: string): string {

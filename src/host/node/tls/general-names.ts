@@ -1,8 +1,8 @@
 /** The names of a certificate's owner (subject alternative names, RFC 5280, section 4.2.1.6). */
 
-import { canonicalAddress } from '../../../base/stdx/index.js';
-import { checkUri } from './certificate-syntax.js';
-import { DerReader, implicitTag } from './der-reader.js';
+import { canonicalAddress } from '../../../base/stdx/index.ts';
+import { checkUri } from './certificate-syntax.ts';
+import { DerReader, implicitTag } from './der-reader.ts';
 
 export const NameKind = {
   EMAIL: implicitTag(1),

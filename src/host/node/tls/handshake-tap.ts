@@ -8,8 +8,8 @@
 import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
 import type { TLSSocket } from 'node:tls';
-import { ByteWriter } from '../../../base/stdx/index.js';
-import { HANDSHAKE_INPUT_BYTES_MAX } from './limits.js';
+import { ByteWriter } from '../../../base/stdx/index.ts';
+import { HANDSHAKE_INPUT_BYTES_MAX } from './limits.ts';
 
 /** The interfaces below are internal to Node.js, so they are used only in the releases on which they were tested. */
 const NODE_MAJOR_MAX = 26;

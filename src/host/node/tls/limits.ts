@@ -1,5 +1,5 @@
 /** Limits on connections before their certificate is checked. */
-import type { MemoryPlan } from '../../../base/memory/index.js';
+import type { MemoryPlan } from '../../../base/memory/index.ts';
 
 /** etcd's bound for a handshake; an honest one takes milliseconds. */
 export const HANDSHAKE_TIMEOUT_MS = 10_000;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { constraintProblem } from './name-constraints.js';
+import { constraintProblem } from './name-constraints.ts';
 
 test('a wildcard that covers an excluded host is refused, in a DNS name and in a URI', () => {
   const none = { hosts: [], uris: [], emails: [], networks: [] };

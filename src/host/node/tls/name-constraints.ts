@@ -3,8 +3,8 @@
  * their last labels, addresses by networks, mailboxes by their domain or as a whole.
  */
 import { isIP } from 'node:net';
-import { DerReader, DerTag, explicitTag } from './der-reader.js';
-import { addressText, asciiText, type GeneralNames, NameKind } from './general-names.js';
+import { DerReader, DerTag, explicitTag } from './der-reader.ts';
+import { addressText, asciiText, type GeneralNames, NameKind } from './general-names.ts';
 
 interface Subtrees {
   readonly hosts: readonly string[];

@@ -3,7 +3,7 @@
  * begins with Go's text.
  */
 import { createPrivateKey } from 'node:crypto';
-import { certificateBlocks } from './pem.js';
+import { certificateBlocks } from './pem.ts';
 
 export interface PairFile {
   readonly path: string;

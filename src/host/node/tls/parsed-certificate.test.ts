@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { webcrypto, X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
-import { parseCertificate } from './parsed-certificate.js';
-import { arePoliciesValid, type Policies } from './policies.js';
-import { loadX509Library } from './x509-library.js';
+import { parseCertificate } from './parsed-certificate.ts';
+import { arePoliciesValid, type Policies } from './policies.ts';
+import { loadX509Library } from './x509-library.ts';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const x509 = await loadX509Library();

@@ -8,18 +8,18 @@ import {
   checkName,
   checkPublicKeyInfo,
   checkRevocationPoints,
-} from './certificate-syntax.js';
-import { DerReader, DerTag, explicitTag, implicitTag } from './der-reader.js';
-import { type GeneralNames, readGeneralNames } from './general-names.js';
-import { type NameConstraints, readNameConstraints } from './name-constraints.js';
+} from './certificate-syntax.ts';
+import { DerReader, DerTag, explicitTag, implicitTag } from './der-reader.ts';
+import { type GeneralNames, readGeneralNames } from './general-names.ts';
+import { type NameConstraints, readNameConstraints } from './name-constraints.ts';
 import {
   type Policies,
   readInhibitAnyPolicy,
   readPolicies,
   readPolicyConstraints,
   readPolicyMappings,
-} from './policies.js';
-import { signatureProblem } from './signature-algorithm.js';
+} from './policies.ts';
+import { signatureProblem } from './signature-algorithm.ts';
 
 /** Content of object identifiers, in hexadecimal. */
 const Extension = {

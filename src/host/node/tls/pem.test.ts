@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { pemBytes } from './pem.js';
+import { pemBytes } from './pem.ts';
 
 test('PEM is read as editors leave it, other bytes as they are', () => {
   const pem = '-----BEGIN CERTIFICATE-----\nMIIB\n\nAQAB\n-----END CERTIFICATE-----\n';

@@ -6,8 +6,8 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { connect } from 'node:tls';
-import { removeDir, TestAuthority } from '../../../../tests/support/harness/index.js';
-import { ignorePendingRecords } from './pending-records.js';
+import { removeDir, TestAuthority } from '../../../../tests/support/harness/index.ts';
+import { ignorePendingRecords } from './pending-records.ts';
 
 test('a request is sent although session tickets are unread', async (t) => {
   const authority = await TestAuthority.make('tickets');

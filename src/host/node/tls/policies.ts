@@ -1,5 +1,5 @@
 /** Certificate policies along a chain (RFC 5280, section 6.1, as Go applies it), for a verifier that accepts any policy. */
-import { DerReader, DerTag, implicitTag, isIdentifier } from './der-reader.js';
+import { DerReader, DerTag, implicitTag, isIdentifier } from './der-reader.ts';
 
 /** Object identifiers are in hexadecimal. A count says how many more certificates may follow before its rule applies. */
 export interface Policies {

@@ -4,10 +4,10 @@ import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { TestAuthority } from '../../../../tests/support/harness/pki.js';
-import { parseCertificate } from './parsed-certificate.js';
-import { ReloadingFiles } from './reloading-files.js';
-import { settingsToConnect } from './settings.js';
+import { TestAuthority } from '../../../../tests/support/harness/pki.ts';
+import { parseCertificate } from './parsed-certificate.ts';
+import { ReloadingFiles } from './reloading-files.ts';
+import { settingsToConnect } from './settings.ts';
 
 test('the certificate, the authorities and the revocation list are each reloaded while the others are unusable', async () => {
   const authority = await TestAuthority.make('reload');

@@ -7,21 +7,21 @@
 import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
-import type { LogSink } from '../../../base/platform/index.js';
-import { type AuthorityPool, poolOf } from './authority-pool.js';
-import { FILES_WAIT_MS_MAX } from './limits.js';
-import { type PairFile, pairProblem } from './pair-problem.js';
-import { certificateBlocks } from './pem.js';
-import { RevocableConnections } from './revocable-connections.js';
-import { RevocationList } from './revocation-list.js';
-import { asksForCertificate, hasCertificate, type IssuedTls, type TlsSettings } from './settings.js';
-import { SharedCheck } from './shared-check.js';
-import { NO_CERTIFICATE_COMPRESSION, type ShownCertificates } from './shown-certificates.js';
-import { systemAuthorities } from './system-authorities.js';
-import { earliestValidity, type Validity } from './validity.js';
-import { type Load, TlsFileError, WatchedFiles } from './watched-files.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { type AuthorityPool, poolOf } from './authority-pool.ts';
+import { FILES_WAIT_MS_MAX } from './limits.ts';
+import { type PairFile, pairProblem } from './pair-problem.ts';
+import { certificateBlocks } from './pem.ts';
+import { RevocableConnections } from './revocable-connections.ts';
+import { RevocationList } from './revocation-list.ts';
+import { asksForCertificate, hasCertificate, type IssuedTls, type TlsSettings } from './settings.ts';
+import { SharedCheck } from './shared-check.ts';
+import { NO_CERTIFICATE_COMPRESSION, type ShownCertificates } from './shown-certificates.ts';
+import { systemAuthorities } from './system-authorities.ts';
+import { earliestValidity, type Validity } from './validity.ts';
+import { type Load, TlsFileError, WatchedFiles } from './watched-files.ts';
 
-export { readTlsFile, TlsFileError } from './watched-files.js';
+export { readTlsFile, TlsFileError } from './watched-files.ts';
 
 /** The files' content at one time. */
 export interface TlsMaterial {

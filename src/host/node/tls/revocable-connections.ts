@@ -1,9 +1,9 @@
 /** The open connections whose certificates a revocation list may come to name. While there are any, the list is watched. */
 import type { Socket } from 'node:net';
-import type { LogSink } from '../../../base/platform/index.js';
-import { addressOf } from '../net/socket-address.js';
-import { REVOCATION_CHECK_MS } from './limits.js';
-import type { RevocationList } from './revocation-list.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { addressOf } from '../net/socket-address.ts';
+import { REVOCATION_CHECK_MS } from './limits.ts';
+import type { RevocationList } from './revocation-list.ts';
 
 export class RevocableConnections {
   /** Only the serial numbers are kept, because a parsed certificate is large. */

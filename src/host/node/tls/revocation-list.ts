@@ -6,7 +6,7 @@
  * without the optional `nextUpdate` field.
  */
 
-import { DerReader, DerTag } from './der-reader.js';
+import { DerReader, DerTag } from './der-reader.ts';
 
 const PEM_BLOCK = /-----BEGIN (?:X509 )?CRL-----([A-Za-z0-9+/=\s]+)-----END (?:X509 )?CRL-----/g;
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { selfSignedPair } from './self-signed.js';
+import { selfSignedPair } from './self-signed.ts';
 
 const YEAR_MS = 365 * 24 * 3_600_000;
 

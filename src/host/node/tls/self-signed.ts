@@ -3,10 +3,10 @@ import { KeyObject, webcrypto } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import type { LogSink } from '../../../base/platform/index.js';
-import { makeFolder } from '../fs/make-folder.js';
-import { publishContent, syncFolder, syncParents } from '../fs/publish.js';
-import { loadX509Library } from './x509-library.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { makeFolder } from '../fs/make-folder.ts';
+import { publishContent, syncFolder, syncParents } from '../fs/publish.ts';
+import { loadX509Library } from './x509-library.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 const YEAR_DAYS = 365;

@@ -1,6 +1,6 @@
 /** Whether the certificates of clients also open the peer port, where no role restricts them. */
-import type { TlsSource } from './reloading-files.js';
-import { asksForCertificate } from './settings.js';
+import type { TlsSource } from './reloading-files.ts';
+import { asksForCertificate } from './settings.ts';
 
 /** The check of a peer's address does not count, because a certificate without alternative names passes it. */
 export function admitsClientsAsPeers(clients: TlsSource, peers: TlsSource): boolean {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { WAIT_TIMEOUT_MS } from '../../../../tests/support/harness/wait.js';
-import { SharedCheck } from './shared-check.js';
+import { WAIT_TIMEOUT_MS } from '../../../../tests/support/harness/wait.ts';
+import { SharedCheck } from './shared-check.ts';
 
 function open(waitMsMax: number) {
   const ends: (() => void)[] = [];

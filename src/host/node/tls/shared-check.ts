@@ -1,5 +1,5 @@
 /** A check of files that many handshakes wait for together, and only briefly, because a file system can hang. */
-import { FILES_HANG_MS } from './limits.js';
+import { FILES_HANG_MS } from './limits.ts';
 
 export class SharedCheck {
   readonly #check: () => Promise<void>;

@@ -5,9 +5,9 @@ import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { connect as connectByTls, createSecureContext, type SecureContextOptions, TLSSocket } from 'node:tls';
-import { TestAuthority } from '../../../../tests/support/harness/pki.js';
-import { CAN_TAP, tapHandshake } from './handshake-tap.js';
-import { NO_CERTIFICATE_COMPRESSION, shownCertificates } from './shown-certificates.js';
+import { TestAuthority } from '../../../../tests/support/harness/pki.ts';
+import { CAN_TAP, tapHandshake } from './handshake-tap.ts';
+import { NO_CERTIFICATE_COMPRESSION, shownCertificates } from './shown-certificates.ts';
 
 const skip = !CAN_TAP && 'handshakes are not recorded on this runtime';
 const fingerprintOf = (pem: string): string => new X509Certificate(pem).fingerprint256;

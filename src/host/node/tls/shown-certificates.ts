@@ -2,13 +2,13 @@
 
 import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
-import { realWallTime } from '../clock.js';
-import type { AuthorityPool } from './authority-pool.js';
-import { certificatesIn } from './certificate-message.js';
-import { type Expectation, keyProblem, verificationProblem } from './chain.js';
-import { CAN_TAP, type HandshakeTap } from './handshake-tap.js';
-import { PARSED_BYTES_MAX, PARSED_CERTIFICATES_MAX, SHOWN_RSA_BITS_MAX } from './limits.js';
-import { type ParsedCertificate, parseCertificate } from './parsed-certificate.js';
+import { realWallTime } from '../clock.ts';
+import type { AuthorityPool } from './authority-pool.ts';
+import { certificatesIn } from './certificate-message.ts';
+import { type Expectation, keyProblem, verificationProblem } from './chain.ts';
+import { CAN_TAP, type HandshakeTap } from './handshake-tap.ts';
+import { PARSED_BYTES_MAX, PARSED_CERTIFICATES_MAX, SHOWN_RSA_BITS_MAX } from './limits.ts';
+import { type ParsedCertificate, parseCertificate } from './parsed-certificate.ts';
 
 /** The leaf comes first. Empty if the peer presented none. */
 export type ShownCertificates = readonly ParsedCertificate[];

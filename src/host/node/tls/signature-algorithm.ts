@@ -1,5 +1,5 @@
 /** Which signatures of certificates count, as in Go: none by MD5 or SHA-1, and RSA-PSS with its usual parameters only. */
-import { DerReader, DerTag, explicitTag } from './der-reader.js';
+import { DerReader, DerTag, explicitTag } from './der-reader.ts';
 
 /** Content of object identifiers, in hexadecimal. */
 const GOOD: ReadonlySet<string> = new Set([

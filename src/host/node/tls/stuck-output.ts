@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { STUCK_OUTPUT_CHECK_MS } from './limits.js';
+import { STUCK_OUTPUT_CHECK_MS } from './limits.ts';
 
 interface Handle {
   readonly bytesWritten?: number;

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { makeCertificate } from '../../../../tests/support/fixtures/node/certificate-fixture.js';
-import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
-import { readSystemAuthorities } from './system-authorities.js';
+import { makeCertificate } from '../../../../tests/support/fixtures/node/certificate-fixture.ts';
+import { tempDir } from '../../../../tests/support/harness/temp-dir.ts';
+import { readSystemAuthorities } from './system-authorities.ts';
 
 test('the machine trusts whom a file and folders name, whatever else lies there', async () => {
   const folder = tempDir('authorities');

@@ -6,9 +6,9 @@ import { X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { getCACertificates } from 'node:tls';
-import { AuthorityPool } from './authority-pool.js';
-import { parseCertificate } from './parsed-certificate.js';
-import { certificateBlocks } from './pem.js';
+import { AuthorityPool } from './authority-pool.ts';
+import { parseCertificate } from './parsed-certificate.ts';
+import { certificateBlocks } from './pem.ts';
 
 /** The first file that exists is used. */
 const FILES = [

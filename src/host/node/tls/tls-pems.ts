@@ -1,11 +1,11 @@
 /** A client's TLS files, from memory. */
 import { createSecureContext } from 'node:tls';
-import { poolOf } from './authority-pool.js';
-import { certificateBlocks } from './pem.js';
-import type { TlsMaterial, TlsSource } from './reloading-files.js';
-import { settingsToConnect, type TlsSettings } from './settings.js';
-import { NO_CERTIFICATE_COMPRESSION } from './shown-certificates.js';
-import { systemAuthorities } from './system-authorities.js';
+import { poolOf } from './authority-pool.ts';
+import { certificateBlocks } from './pem.ts';
+import type { TlsMaterial, TlsSource } from './reloading-files.ts';
+import { settingsToConnect, type TlsSettings } from './settings.ts';
+import { NO_CERTIFICATE_COMPRESSION } from './shown-certificates.ts';
+import { systemAuthorities } from './system-authorities.ts';
 
 export interface Pems {
   /** Authorities that vouch for the servers. Default: those of the system. */

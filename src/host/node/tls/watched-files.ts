@@ -5,10 +5,10 @@
  */
 import { type BigIntStats, readFileSync, statSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
-import type { LogSink } from '../../../base/platform/index.js';
-import { threadPool } from '../thread-pool.js';
-import { fileErrorText } from './go-errors.js';
-import { pemBytes } from './pem.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { threadPool } from '../thread-pool.ts';
+import { fileErrorText } from './go-errors.ts';
+import { pemBytes } from './pem.ts';
 
 /** The files cannot be used. `message` is for the operator. */
 export class TlsFileError extends Error {

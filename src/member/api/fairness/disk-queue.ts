@@ -2,9 +2,9 @@
  * Holds the calls that need a record from the disk. A few wait for their loads. The others wait for their turn, within the memory
  * for queues, so that one client's cold reads neither fill the memory nor starve another's.
  */
-import { FairQueue, type FairQueueOptions, type Waiting } from './fair-queue.js';
-import { LOADING_CALLS_MAX } from './limits.js';
-import type { Share } from './shares.js';
+import { FairQueue, type FairQueueOptions, type Waiting } from './fair-queue.ts';
+import { LOADING_CALLS_MAX } from './limits.ts';
+import type { Share } from './shares.ts';
 
 export class DiskQueue {
   readonly #queue: FairQueue;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type FakeClient, TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.js';
-import { FairQueue } from './fair-queue.js';
-import { QUANTUM_COST, READ_WAIT_MS_MAX, WAITING_CALL_BYTES } from './limits.js';
+import { type FakeClient, TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.ts';
+import { FairQueue } from './fair-queue.ts';
+import { QUANTUM_COST, READ_WAIT_MS_MAX, WAITING_CALL_BYTES } from './limits.ts';
 
 const TOO_MANY = '2 etcdserver: too many requests';
 

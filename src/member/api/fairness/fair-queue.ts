@@ -2,10 +2,10 @@
  * Holds requests that must wait. Each client's stay in order, and the client that has used least goes first. Their bytes
  * are withheld from the connection's flow control, which slows the sender down before anything is refused.
  */
-import type { Clock, RefusalReason, Refusals } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
-import { type ServerCall, SMALL_REQUEST_BYTES_MAX } from '../../../rpc/transport/index.js';
-import { overloaded } from '../../server/index.js';
+import type { Clock, RefusalReason, Refusals } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
+import { type ServerCall, SMALL_REQUEST_BYTES_MAX } from '../../../rpc/transport/index.ts';
+import { overloaded } from '../../server/index.ts';
 import {
   EXPIRY_CHECK_MS,
   QUANTUM_COST,
@@ -13,8 +13,8 @@ import {
   UNSWEPT_SHARE,
   UNWITHHELD_SHARE,
   WAITING_CALL_BYTES,
-} from './limits.js';
-import { leadOf, type Share, type Shares } from './shares.js';
+} from './limits.ts';
+import { leadOf, type Share, type Shares } from './shares.ts';
 
 export interface Waiting {
   readonly call: ServerCall;

@@ -1,8 +1,8 @@
-import { type CallCounters, WriteProgress } from '../../../rpc/transport/index.js';
-import { WRITE_PATHS } from '../../../rpc/wire/index.js';
-import type { Member } from '../../server/index.js';
-import { BUSY_SHARE, BUSY_WINDOW_MS, STALL_ELECTION_TIMEOUTS } from './limits.js';
-import type { WriteGate } from './write-gate.js';
+import { type CallCounters, WriteProgress } from '../../../rpc/transport/index.ts';
+import { WRITE_PATHS } from '../../../rpc/wire/index.ts';
+import type { Member } from '../../server/index.ts';
+import { BUSY_SHARE, BUSY_WINDOW_MS, STALL_ELECTION_TIMEOUTS } from './limits.ts';
+import type { WriteGate } from './write-gate.ts';
 
 /** Tells the connections of a member whether its writes have stalled. `counters` are those of its gRPC calls. */
 export function writeProgressOf(

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import { RateLimiter } from './rate-limits.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import { RateLimiter } from './rate-limits.ts';
 
 function setUp(users: Record<string, number>, prefixes: Record<string, number> = {}) {
   const clock = new ManualClock();

@@ -1,7 +1,7 @@
 /** The optional limits on requests per second, by user and by key prefix. A request waits briefly before it is refused. */
-import type { Clock } from '../../../base/platform/index.js';
-import { clipSpans, EMPTY_BYTES, type KeySpan, spanOfPrefix, spanOfRange } from '../../../base/stdx/index.js';
-import { RATE_BURST_MS, RATE_WAIT_MS_MAX } from './limits.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { clipSpans, EMPTY_BYTES, type KeySpan, spanOfPrefix, spanOfRange } from '../../../base/stdx/index.ts';
+import { RATE_BURST_MS, RATE_WAIT_MS_MAX } from './limits.ts';
 
 export interface RateLimits {
   /** The name `*` stands for each user that has no limit of its own. */

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type FakeClient, TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.js';
+import { type FakeClient, TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.ts';
 import {
   PROTECTED_TURN_COST_MAX,
   READ_COST,
   SETTLING_PERIODS,
   SLICES_IN_A_ROW,
   TURN_COST_MAX,
-} from './limits.js';
+} from './limits.ts';
 
 function setUp() {
   const fixture = new TrafficFixture();

@@ -3,10 +3,10 @@
  * milliseconds for them. Reads are served as they arrive until the budget is spent, and further ones wait for the next
  * iteration. A long read continues with one slice per iteration.
  */
-import type { Clock, Refusals } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
-import type { ServerCall } from '../../../rpc/transport/index.js';
-import { FairQueue } from './fair-queue.js';
+import type { Clock, Refusals } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
+import type { ServerCall } from '../../../rpc/transport/index.ts';
+import { FairQueue } from './fair-queue.ts';
 import {
   CHEAP_READ_COST,
   CHEAP_READ_WEIGHT,
@@ -16,9 +16,9 @@ import {
   SLICES_IN_A_ROW,
   TURN_COST_MAX,
   URGENT_TURN_COST_MAX,
-} from './limits.js';
-import type { ResponseBudget } from './response-budget.js';
-import { leadOf, type Share, type Shares } from './shares.js';
+} from './limits.ts';
+import type { ResponseBudget } from './response-budget.ts';
+import { leadOf, type Share, type Shares } from './shares.ts';
 
 /** The rest of a long read. */
 export interface LongRead {

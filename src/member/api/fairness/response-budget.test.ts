@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type FakeClient, TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.js';
-import { READ_WAIT_MS_MAX } from './limits.js';
+import { type FakeClient, TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.ts';
+import { READ_WAIT_MS_MAX } from './limits.ts';
 
 const MB = 1_000_000;
 

@@ -6,11 +6,11 @@
  * fill the memory and wait for each other for ever. They therefore share only a quarter, and one at a time may use the
  * rest. The others start again when they outgrow the quarter.
  */
-import type { Clock, Refusals } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
-import { type ServerCall, Status, type UnsentBytes } from '../../../rpc/transport/index.js';
-import { overloaded } from '../../server/index.js';
-import { FairQueue, type Waiting } from './fair-queue.js';
+import type { Clock, Refusals } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
+import { type ServerCall, Status, type UnsentBytes } from '../../../rpc/transport/index.ts';
+import { overloaded } from '../../server/index.ts';
+import { FairQueue, type Waiting } from './fair-queue.ts';
 import {
   BLOCKING_MS_MAX,
   COMMON_ROOM_SHARE,
@@ -19,8 +19,8 @@ import {
   SMALL_RESPONSE_BYTES,
   SMALL_UNSENT_BYTES,
   STARTED_BYTES_MAX,
-} from './limits.js';
-import type { Share, Shares } from './shares.js';
+} from './limits.ts';
+import type { Share, Shares } from './shares.ts';
 
 export interface ResponseBudgetParts {
   readonly clock: Clock;

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeTemporaryFiles } from '../../../../tests/support/fixtures/api/fake-temporary-files.js';
-import { TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.js';
+import { FakeTemporaryFiles } from '../../../../tests/support/fixtures/api/fake-temporary-files.ts';
+import { TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.ts';
 import {
   FILE_IDLE_MS_MAX,
   FILE_POLL_MS,
   FILE_STALLED_MS,
   FILES_MAX,
   VOLUME_RESERVE_BYTES,
-} from './limits.js';
+} from './limits.ts';
 
 const MB = 1_000_000;
 

@@ -3,10 +3,10 @@
  * because a gRPC message states its length first, and because the store must never wait for a client. The files have a
  * common limit, leave enough free space for the log on the volume, and are closed if their clients stop reading.
  */
-import type { Clock, Refusals, TemporaryFile, TemporaryFiles, Timer } from '../../../base/platform/index.js';
-import { assert, noteActivity, type PieceFile } from '../../../base/stdx/index.js';
-import type { ServerCall } from '../../../rpc/transport/index.js';
-import { FairQueue, type Waiting } from './fair-queue.js';
+import type { Clock, Refusals, TemporaryFile, TemporaryFiles, Timer } from '../../../base/platform/index.ts';
+import { assert, noteActivity, type PieceFile } from '../../../base/stdx/index.ts';
+import type { ServerCall } from '../../../rpc/transport/index.ts';
+import { FairQueue, type Waiting } from './fair-queue.ts';
 import {
   FILE_FLUSH_BYTES,
   FILE_IDLE_MS_MAX,
@@ -15,8 +15,8 @@ import {
   FILE_UNFLUSHED_BYTES_MAX,
   FILES_MAX,
   VOLUME_RESERVE_BYTES,
-} from './limits.js';
-import type { Share, Shares } from './shares.js';
+} from './limits.ts';
+import type { Share, Shares } from './shares.ts';
 
 export interface ResponseFilesParts {
   readonly clock: Clock;

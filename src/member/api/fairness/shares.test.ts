@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.js';
-import { PROTECTED_PERIODS, SETTLING_PERIODS, SHARES_MAX } from './limits.js';
-import { leadOf } from './shares.js';
+import { TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.ts';
+import { PROTECTED_PERIODS, SETTLING_PERIODS, SHARES_MAX } from './limits.ts';
+import { leadOf } from './shares.ts';
 
 test('among equal clients none is light, and none is held back', () => {
   const fixture = new TrafficFixture();

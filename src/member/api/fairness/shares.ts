@@ -2,9 +2,9 @@
  * Measures how much of the member each client has used recently. A client is one user on one connection. The
  * connections of a user count together, so that opening more of them gains nothing.
  */
-import { assert } from '../../../base/stdx/index.js';
-import type { ServerCall } from '../../../rpc/transport/index.js';
-import { LIGHT_FACTOR, PERIOD_COST, PROTECTED_PERIODS, SETTLING_PERIODS, SHARES_MAX } from './limits.js';
+import { assert } from '../../../base/stdx/index.ts';
+import type { ServerCall } from '../../../rpc/transport/index.ts';
+import { LIGHT_FACTOR, PERIOD_COST, PROTECTED_PERIODS, SETTLING_PERIODS, SHARES_MAX } from './limits.ts';
 
 interface Usage {
   usage: number;

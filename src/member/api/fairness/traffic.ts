@@ -4,19 +4,19 @@
  * control.
  */
 
-import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
-import { type Clock, Refusals, type TemporaryFiles } from '../../../base/platform/index.js';
-import type { PieceFile } from '../../../base/stdx/index.js';
-import { Intake, type ServerCall, UnsentBytes } from '../../../rpc/transport/index.js';
-import { overloaded } from '../../server/index.js';
-import { RESPONSE_BYTES_MAX, TXN_ITEM_BYTES, TXN_ITEMS_MIN } from '../v3/limits.js';
-import { DiskQueue } from './disk-queue.js';
-import { COMMON_ROOM_SHARE, FILE_BYTES_MIN } from './limits.js';
-import { ReadQueue } from './read-queue.js';
-import { BURST_FACTOR, ResponseBudget } from './response-budget.js';
-import { countingFile, ResponseFile, ResponseFiles } from './response-files.js';
-import { Shares } from './shares.js';
-import { type LeaderView, WriteGate } from './write-gate.js';
+import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.ts';
+import { type Clock, Refusals, type TemporaryFiles } from '../../../base/platform/index.ts';
+import type { PieceFile } from '../../../base/stdx/index.ts';
+import { Intake, type ServerCall, UnsentBytes } from '../../../rpc/transport/index.ts';
+import { overloaded } from '../../server/index.ts';
+import { RESPONSE_BYTES_MAX, TXN_ITEM_BYTES, TXN_ITEMS_MIN } from '../v3/limits.ts';
+import { DiskQueue } from './disk-queue.ts';
+import { COMMON_ROOM_SHARE, FILE_BYTES_MIN } from './limits.ts';
+import { ReadQueue } from './read-queue.ts';
+import { BURST_FACTOR, ResponseBudget } from './response-budget.ts';
+import { countingFile, ResponseFile, ResponseFiles } from './response-files.ts';
+import { Shares } from './shares.ts';
+import { type LeaderView, WriteGate } from './write-gate.ts';
 
 /** The response to a transaction may be held this many times while it is built. */
 export const TXN_COPIES = 3;

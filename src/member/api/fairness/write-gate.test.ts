@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type FakeClient, TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.js';
-import type { Waiter } from '../../server/index.js';
-import { PROTECTED_WRITE_LOAD_MIN, WRITE_COST, WRITE_LOAD_MAX } from './limits.js';
+import { type FakeClient, TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.ts';
+import type { Waiter } from '../../server/index.ts';
+import { PROTECTED_WRITE_LOAD_MIN, WRITE_COST, WRITE_LOAD_MAX } from './limits.ts';
 
 const WIDE = WRITE_LOAD_MAX / WRITE_COST;
 const TIMEOUT_MS = 7000;

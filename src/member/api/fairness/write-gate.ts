@@ -3,11 +3,11 @@
  * write waits for all of them. The limit is wide while the clients are alike, and narrow while a light client is active
  * at the same time as heavy ones.
  */
-import type { Clock, Phase, Refusals } from '../../../base/platform/index.js';
-import { assert, discardPieces, heldBytesOfPieces, type Piece } from '../../../base/stdx/index.js';
-import type { ServerCall } from '../../../rpc/transport/index.js';
-import type { Waiter } from '../../server/index.js';
-import { FairQueue, type Waiting } from './fair-queue.js';
+import type { Clock, Phase, Refusals } from '../../../base/platform/index.ts';
+import { assert, discardPieces, heldBytesOfPieces, type Piece } from '../../../base/stdx/index.ts';
+import type { ServerCall } from '../../../rpc/transport/index.ts';
+import type { Waiter } from '../../server/index.ts';
+import { FairQueue, type Waiting } from './fair-queue.ts';
 import {
   LIGHT_LOAD_FACTOR,
   LIGHT_WRITE_LOAD_MAX,
@@ -18,9 +18,9 @@ import {
   WRITE_LATENCY_MS_MAX,
   WRITE_LOAD_MAX,
   WRITTEN_BYTES_PER_COST,
-} from './limits.js';
-import type { ResponseBudget } from './response-budget.js';
-import type { Share, Shares } from './shares.js';
+} from './limits.ts';
+import type { ResponseBudget } from './response-budget.ts';
+import type { Share, Shares } from './shares.ts';
 
 /** What admission control knows of Raft. A standby has no term. */
 export interface LeaderView {

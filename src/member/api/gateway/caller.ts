@@ -1,9 +1,9 @@
 /** Maps the caller's HTTP headers to gRPC metadata, as grpc-gateway does. */
 
-import type { HttpRequest } from '../../../base/platform/index.js';
-import { decodeBase64, decodeLatin1 } from '../../../base/stdx/index.js';
-import type { ServerCall } from '../../../rpc/transport/index.js';
-import { TIMEOUT_UNIT_MS } from '../../../rpc/transport/index.js';
+import type { HttpRequest } from '../../../base/platform/index.ts';
+import { decodeBase64, decodeLatin1 } from '../../../base/stdx/index.ts';
+import type { ServerCall } from '../../../rpc/transport/index.ts';
+import { TIMEOUT_UNIT_MS } from '../../../rpc/transport/index.ts';
 
 const METADATA_PREFIX = 'grpc-metadata-';
 const HTTP_PREFIX = 'grpcgateway-';

@@ -1,6 +1,6 @@
 /** An RPC without a gRPC connection, which services see like any other call. Its requests and responses are JSON. */
-import type { Clock, Phase, PhaseMark, Timer } from '../../../base/platform/index.js';
-import { discardPieces, lengthOfPieces, MalformedError, type Piece } from '../../../base/stdx/index.js';
+import type { Clock, Phase, PhaseMark, Timer } from '../../../base/platform/index.ts';
+import { discardPieces, lengthOfPieces, MalformedError, type Piece } from '../../../base/stdx/index.ts';
 import {
   type CallSource,
   type CallTrace,
@@ -10,8 +10,8 @@ import {
   type SlowCalls,
   Status,
   type StreamCall,
-} from '../../../rpc/transport/index.js';
-import type { Caller } from './caller.js';
+} from '../../../rpc/transport/index.ts';
+import type { Caller } from './caller.ts';
 
 /** Receives a call's response. */
 export interface CallResponse {

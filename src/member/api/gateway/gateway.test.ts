@@ -1,12 +1,12 @@
 /** The gateway over services that the tests play: what HTTP sees of calls, and what calls see of HTTP. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { fakePieceFile } from '../../../../tests/support/fixtures/api/fake-temporary-files.js';
-import { errorBody, errorLine } from '../../../../tests/support/fixtures/api/gateway-errors.js';
-import { Exchange, intakeOf } from '../../../../tests/support/fixtures/api/gateway-exchange.js';
-import { MalformedError, movePieces } from '../../../base/stdx/index.js';
-import type { MethodHandler, ServerCall, StreamCall } from '../../../rpc/transport/index.js';
-import { KeyValue, PutRequest, PutResponse, WatchRequest, WatchResponse } from '../../../rpc/wire/index.js';
+import { fakePieceFile } from '../../../../tests/support/fixtures/api/fake-temporary-files.ts';
+import { errorBody, errorLine } from '../../../../tests/support/fixtures/api/gateway-errors.ts';
+import { Exchange, intakeOf } from '../../../../tests/support/fixtures/api/gateway-exchange.ts';
+import { MalformedError, movePieces } from '../../../base/stdx/index.ts';
+import type { MethodHandler, ServerCall, StreamCall } from '../../../rpc/transport/index.ts';
+import { KeyValue, PutRequest, PutResponse, WatchRequest, WatchResponse } from '../../../rpc/wire/index.ts';
 
 const PUT = '/etcdserverpb.KV/Put';
 const WATCH = '/etcdserverpb.Watch/Watch';

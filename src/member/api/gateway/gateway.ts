@@ -2,7 +2,7 @@
  * Serves the v3 API as JSON over HTTP (`POST /v3/...`) for clients without gRPC. The paths are etcd's. The gateway only
  * translates, and calls the same services as gRPC does.
  */
-import type { Clock, HttpRequest, Respond } from '../../../base/platform/index.js';
+import type { Clock, HttpRequest, Respond } from '../../../base/platform/index.ts';
 import {
   type CallCounters,
   type MethodCounters,
@@ -11,14 +11,14 @@ import {
   type SlowCalls,
   Status,
   type UnsentBytes,
-} from '../../../rpc/transport/index.js';
-import { RPC_METHODS, type RpcMethod } from '../../../rpc/wire/index.js';
-import { type Endpoint, TEXT_HEADERS } from '../http/endpoint.js';
-import { type Caller, callerOf } from './caller.js';
-import { GatewayCall } from './gateway-call.js';
-import { JsonRequests, type RequestLimits } from './json-requests.js';
-import { respondStatus, StreamResponse, UnaryResponse } from './json-response.js';
-import { TIMEOUT_MS_MIN } from './limits.js';
+} from '../../../rpc/transport/index.ts';
+import { RPC_METHODS, type RpcMethod } from '../../../rpc/wire/index.ts';
+import { type Endpoint, TEXT_HEADERS } from '../http/endpoint.ts';
+import { type Caller, callerOf } from './caller.ts';
+import { GatewayCall } from './gateway-call.ts';
+import { JsonRequests, type RequestLimits } from './json-requests.ts';
+import { respondStatus, StreamResponse, UnaryResponse } from './json-response.ts';
+import { TIMEOUT_MS_MIN } from './limits.ts';
 
 export interface GatewayOptions extends RequestLimits {
   readonly services: ServiceTable;

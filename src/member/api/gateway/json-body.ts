@@ -4,7 +4,7 @@
  * Clients such as etcd3gw parse each HTTP chunk of a stream as one message. A chunk begins with its length, so a long
  * message is measured first. Its JSON is never in memory as a whole.
  */
-import type { BodyWriter, Clock } from '../../../base/platform/index.js';
+import type { BodyWriter, Clock } from '../../../base/platform/index.ts';
 import {
   assert,
   ByteWriter,
@@ -12,11 +12,11 @@ import {
   heldBytesOfPieces,
   LostPieceError,
   type Piece,
-} from '../../../base/stdx/index.js';
-import type { Outlet, UnsentBytes } from '../../../rpc/transport/index.js';
-import type { MessageType } from '../../../rpc/wire/index.js';
-import { JsonWriter, writeAscii } from './json-writer.js';
-import { JSON_PART_BYTES, ONE_CHUNK_BYTES_MAX } from './limits.js';
+} from '../../../base/stdx/index.ts';
+import type { Outlet, UnsentBytes } from '../../../rpc/transport/index.ts';
+import type { MessageType } from '../../../rpc/wire/index.ts';
+import { JsonWriter, writeAscii } from './json-writer.ts';
+import { JSON_PART_BYTES, ONE_CHUNK_BYTES_MAX } from './limits.ts';
 
 /** The text before and after each message. */
 export type Envelope = readonly [string, string];

@@ -1,10 +1,10 @@
 /** Messages to JSON and back, against themselves, an independent codec (protobufjs), and what etcd was seen to answer. */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
-import { randomRecord } from '../../../../tests/support/harness/clients/random-record.js';
-import { ByteWriter, encodeUtf8, Prng } from '../../../base/stdx/index.js';
+import { randomRecord } from '../../../../tests/support/harness/clients/random-record.ts';
+import { ByteWriter, encodeUtf8, Prng } from '../../../base/stdx/index.ts';
 import {
   AuthUserAddRequest,
   Kind,
@@ -13,10 +13,10 @@ import {
   RangeRequest,
   RPC_METHODS,
   TxnRequest,
-} from '../../../rpc/wire/index.js';
-import { JsonReader } from './json-reader.js';
-import { JsonError } from './json-tokens.js';
-import { JsonWriter, writeJson } from './json-writer.js';
+} from '../../../rpc/wire/index.ts';
+import { JsonReader } from './json-reader.ts';
+import { JsonError } from './json-tokens.ts';
+import { JsonWriter, writeJson } from './json-writer.ts';
 
 type Rec = Record<string, unknown>;
 type AnyType = MessageType<unknown>;
@@ -24,21 +24,10 @@ type AnyType = MessageType<unknown>;
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
 const ROUNDS = 100;
 
-/** The compiled test lies in a build folder of any depth; proto/ is beside package.json. */
-function protoFolder(): string {
-  for (let up = '.'; ; up += '/..') {
-    const folder = fileURLToPath(new URL(`${up}/proto`, import.meta.url));
-    try {
-      loadSync('kv.proto', { includeDirs: [folder] });
-      return folder;
-    } catch (error) {
-      if (folder === '/proto') throw error;
-    }
-  }
-}
+const PROTO_FOLDER = join(import.meta.dirname, '../../../../proto');
 
 const definitions = loadSync(['rpc.proto', 'v3election.proto', 'v3lock.proto'], {
-  includeDirs: [protoFolder()],
+  includeDirs: [PROTO_FOLDER],
   keepCase: true,
 });
 

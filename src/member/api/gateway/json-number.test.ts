@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import * as numbers from './json-number.js';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import * as numbers from './json-number.ts';
 
 const integerOf = (text: string): bigint | undefined => numbers.integerOf(encodeUtf8(text));
 const quotedIntegerOf = (text: string): bigint | undefined => numbers.quotedIntegerOf(encodeUtf8(text));

@@ -2,8 +2,8 @@
  * Parses JSON integers, which may have a fraction or an exponent as long as the value is whole. A request can hold millions of
  * zeros, so only the significant digits are copied.
  */
-import { decodeLatin1Range, decodeUtf8 } from '../../../base/stdx/index.js';
-import { INTEGER_DIGITS_MAX } from './limits.js';
+import { decodeLatin1Range, decodeUtf8 } from '../../../base/stdx/index.ts';
+import { INTEGER_DIGITS_MAX } from './limits.ts';
 
 const [PLUS, MINUS, POINT, ZERO, NINE, LETTER_E, UNDERSCORE] = [0x2b, 0x2d, 0x2e, 0x30, 0x39, 0x65, 0x5f];
 const CHARACTER_BYTES_MAX = 4;

@@ -3,7 +3,7 @@
  * name of the protocol or by its lowerCamelCase form, unknown ones are skipped, and so are unknown names of enums. The text is
  * converted as it arrives, so the work comes in small steps and the size of the message is known early.
  */
-import { allocateWithHeadroom, ByteWriter, varintLength } from '../../../base/stdx/index.js';
+import { allocateWithHeadroom, ByteWriter, varintLength } from '../../../base/stdx/index.ts';
 import {
   beginLength,
   endLength,
@@ -13,10 +13,10 @@ import {
   type MessageField,
   type MessageType,
   writeValue,
-} from '../../../rpc/wire/index.js';
-import { IGNORED, scalarOf } from './json-scalars.js';
-import { JsonError, JsonTokens, Token } from './json-tokens.js';
-import { BASE64_BYTES_PER_BYTE, JSON_MESSAGE_DEPTH_MAX, OPEN_MESSAGE_BYTES } from './limits.js';
+} from '../../../rpc/wire/index.ts';
+import { IGNORED, scalarOf } from './json-scalars.ts';
+import { JsonError, JsonTokens, Token } from './json-tokens.ts';
+import { BASE64_BYTES_PER_BYTE, JSON_MESSAGE_DEPTH_MAX, OPEN_MESSAGE_BYTES } from './limits.ts';
 
 interface NamedField extends MessageField {
   readonly jsonName: string;

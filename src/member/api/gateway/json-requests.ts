@@ -3,25 +3,25 @@
  * for a bidirectional stream. They are delivered as they arrive, so that client and server can take turns. While the
  * service is paused, or a large request waits for memory, the client is held back.
  */
-import type { BodyFlow, BodyReader, Clock, HttpRequest } from '../../../base/platform/index.js';
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
+import type { BodyFlow, BodyReader, Clock, HttpRequest } from '../../../base/platform/index.ts';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
 import {
   type Claim,
   type Intake,
   Status,
   UNGRANTED_MESSAGE_BYTES_MAX,
-} from '../../../rpc/transport/index.js';
-import { Reason, type RpcMethod } from '../../../rpc/wire/index.js';
-import type { GatewayCall } from './gateway-call.js';
-import { JsonReader, TooManyElements } from './json-reader.js';
-import { JsonSplitter, Split } from './json-splitter.js';
-import { JsonError } from './json-tokens.js';
+} from '../../../rpc/transport/index.ts';
+import { Reason, type RpcMethod } from '../../../rpc/wire/index.ts';
+import type { GatewayCall } from './gateway-call.ts';
+import { JsonReader, TooManyElements } from './json-reader.ts';
+import { JsonSplitter, Split } from './json-splitter.ts';
+import { JsonError } from './json-tokens.ts';
 import {
   BASE64_BYTES_PER_BYTE,
   JSON_BYTES_PER_MESSAGE_BYTE,
   JSON_REQUEST_COST_BYTES,
   JSON_TURN_BYTES,
-} from './limits.js';
+} from './limits.ts';
 
 export interface RequestLimits {
   /** Largest request message, as over gRPC. */

@@ -2,14 +2,14 @@
  * Sends call responses over HTTP. A unary response is one JSON object, and a stream has one line per message. Nothing
  * is sent before the first message, so an error until then still determines the HTTP status.
  */
-import type { Respond } from '../../../base/platform/index.js';
-import { copyOf, discardPieces, EMPTY_BYTES, type Piece } from '../../../base/stdx/index.js';
-import { Status } from '../../../rpc/transport/index.js';
-import type { MessageType } from '../../../rpc/wire/index.js';
-import type { CallResponse } from './gateway-call.js';
-import { type BodyParts, type Envelope, JsonBody, shortJson } from './json-body.js';
-import { JSON_AT_ONCE_BYTES_MAX } from './limits.js';
-import { httpStatusOf, statusJson, streamErrorLine } from './status-mapping.js';
+import type { Respond } from '../../../base/platform/index.ts';
+import { copyOf, discardPieces, EMPTY_BYTES, type Piece } from '../../../base/stdx/index.ts';
+import { Status } from '../../../rpc/transport/index.ts';
+import type { MessageType } from '../../../rpc/wire/index.ts';
+import type { CallResponse } from './gateway-call.ts';
+import { type BodyParts, type Envelope, JsonBody, shortJson } from './json-body.ts';
+import { JSON_AT_ONCE_BYTES_MAX } from './limits.ts';
+import { httpStatusOf, statusJson, streamErrorLine } from './status-mapping.ts';
 
 const BARE: Envelope = ['', ''];
 const LINE: Envelope = ['{"result":', '}\n'];

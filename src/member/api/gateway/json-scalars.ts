@@ -1,8 +1,8 @@
 /** The JSON forms of the values that are not messages, as etcd's gateway reads them. */
-import { ByteWriter } from '../../../base/stdx/index.js';
-import { Kind, type MessageField } from '../../../rpc/wire/index.js';
-import { quotedIntegerOf } from './json-number.js';
-import { type JsonTokens, Token } from './json-tokens.js';
+import { ByteWriter } from '../../../base/stdx/index.ts';
+import { Kind, type MessageField } from '../../../rpc/wire/index.ts';
+import { quotedIntegerOf } from './json-number.ts';
+import { type JsonTokens, Token } from './json-tokens.ts';
 
 /** Marks a value that is ignored, namely an unknown enum name. */
 export const IGNORED = Symbol('ignored');

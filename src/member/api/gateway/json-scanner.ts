@@ -2,8 +2,8 @@
  * Finds the end of a JSON value in bytes that arrive in pieces. Syntax errors use the texts of Go's encoding/json,
  * which is what etcd's clients see. Each byte is scanned once, however the value is split.
  */
-import { plainEnd } from './json-string.js';
-import { JSON_DEPTH_MAX } from './limits.js';
+import { plainEnd } from './json-string.ts';
+import { JSON_DEPTH_MAX } from './limits.ts';
 
 const State = {
   BEGIN_VALUE: 0,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { decodeUtf8, encodeUtf8, Prng } from '../../../base/stdx/index.js';
-import { JsonSplitter, Split } from './json-splitter.js';
+import { decodeUtf8, encodeUtf8, Prng } from '../../../base/stdx/index.ts';
+import { JsonSplitter, Split } from './json-splitter.ts';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
 const BODIES = 10_000;

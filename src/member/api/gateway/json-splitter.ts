@@ -1,7 +1,7 @@
 /** Cuts a body that arrives in pieces into JSON values: requests may follow each other with or without white space. */
-import { ByteWriter, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { JsonScanner, Scan } from './json-scanner.js';
-import { JSON_TURN_BYTES, OPEN_VALUE_BYTES, WAITING_CHUNK_BYTES } from './limits.js';
+import { ByteWriter, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { JsonScanner, Scan } from './json-scanner.ts';
+import { JSON_TURN_BYTES, OPEN_VALUE_BYTES, WAITING_CHUNK_BYTES } from './limits.ts';
 
 /** Outcomes of {@link JsonSplitter.next}. */
 export const Split = { MORE: 0, VALUE: 1, END: 2, ERROR: 3, TOO_LARGE: 4 } as const;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { plainEnd } from './json-string.js';
+import { plainEnd } from './json-string.ts';
 
 test('a long string ends at its first special byte, at any position in a word', () => {
   for (let byte = 0; byte < 256; byte++) {

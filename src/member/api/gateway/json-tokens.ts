@@ -9,9 +9,9 @@ import {
   EXCERPT_CHARACTERS_MAX,
   excerptOf,
   isUtf8,
-} from '../../../base/stdx/index.js';
-import { integerOf, isInWord } from './json-number.js';
-import { plainEnd } from './json-string.js';
+} from '../../../base/stdx/index.ts';
+import { integerOf, isInWord } from './json-number.ts';
+import { plainEnd } from './json-string.ts';
 
 /** The request's JSON is wrong. */
 export class JsonError extends Error {

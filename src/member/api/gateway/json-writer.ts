@@ -12,14 +12,14 @@ import {
   type Piece,
   PieceReader,
   writeBase64,
-} from '../../../base/stdx/index.js';
+} from '../../../base/stdx/index.ts';
 import {
   type EnumType,
   Kind,
   type MessageField,
   type MessageType,
   WIRE_LENGTH,
-} from '../../../rpc/wire/index.js';
+} from '../../../rpc/wire/index.ts';
 
 /** A byte string is converted in slices of this size. It is a multiple of three, so only the last slice is padded. */
 const SLICE_BYTES = 48 * 1024;

@@ -1,8 +1,8 @@
 /** Calls a unary method from within the member, for a user whom the caller has already authenticated. */
-import type { Clock } from '../../../base/platform/index.js';
-import { copyOf, joinPieces, must } from '../../../base/stdx/index.js';
-import { CallCounters, type ServiceTable } from '../../../rpc/transport/index.js';
-import { GatewayCall } from './gateway-call.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { copyOf, joinPieces, must } from '../../../base/stdx/index.ts';
+import { CallCounters, type ServiceTable } from '../../../rpc/transport/index.ts';
+import { GatewayCall } from './gateway-call.ts';
 
 export interface LocalRequest {
   readonly path: string;

@@ -1,5 +1,5 @@
 /** Maps gRPC codes to HTTP statuses with grpc-gateway's table. */
-import { Status } from '../../../rpc/transport/index.js';
+import { Status } from '../../../rpc/transport/index.ts';
 
 const HTTP_STATUS: Readonly<Record<number, number>> = {
   [Status.OK]: 200,

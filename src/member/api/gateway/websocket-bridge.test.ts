@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BodyWriter, HttpRequest, Respond } from '../../../base/platform/index.js';
-import { decodeUtf8, encodeUtf8 } from '../../../base/stdx/index.js';
-import { type BridgedRouter, bridgeWebSocket, type WebSocketPort } from './websocket-bridge.js';
+import type { BodyWriter, HttpRequest, Respond } from '../../../base/platform/index.ts';
+import { decodeUtf8, encodeUtf8 } from '../../../base/stdx/index.ts';
+import { type BridgedRouter, bridgeWebSocket, type WebSocketPort } from './websocket-bridge.ts';
 
 class FakeSocket implements WebSocketPort {
   readonly sent: string[] = [];

@@ -8,10 +8,10 @@ import type {
   HttpRequest,
   HttpResponse,
   Respond,
-} from '../../../base/platform/index.js';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import { BETA_ROOT, GATEWAY_ROOT } from './gateway.js';
-import { SOCKET_BYTES_HIGH } from './limits.js';
+} from '../../../base/platform/index.ts';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import { BETA_ROOT, GATEWAY_ROOT } from './gateway.ts';
+import { SOCKET_BYTES_HIGH } from './limits.ts';
 
 /** An open WebSocket. */
 export interface WebSocketPort {

@@ -1,15 +1,15 @@
 /** The endpoints that need only a member's condition, and so work while it starts, waits or repairs. */
 
-import type { HttpResponse } from '../../../base/platform/index.js';
-import { CONDITION_PATH } from '../../../rpc/wire/index.js';
-import type { Condition } from '../../lifecycle/index.js';
-import { conditionMessage, publicCondition } from '../inspection/condition.js';
-import { writeBuildInfo } from '../metrics/build-info.js';
-import { writeConditionMetrics } from '../metrics/condition-metrics.js';
-import { EXPOSITION_CONTENT_TYPE, Exposition } from '../metrics/exposition.js';
-import { type HostFacts, writeHostMetrics } from '../metrics/host-metrics.js';
-import { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from './endpoint.js';
-import { compressed, type Gzip, prefersGzip } from './scrape-encoding.js';
+import type { HttpResponse } from '../../../base/platform/index.ts';
+import { CONDITION_PATH } from '../../../rpc/wire/index.ts';
+import type { Condition } from '../../lifecycle/index.ts';
+import { conditionMessage, publicCondition } from '../inspection/condition.ts';
+import { writeBuildInfo } from '../metrics/build-info.ts';
+import { writeConditionMetrics } from '../metrics/condition-metrics.ts';
+import { EXPOSITION_CONTENT_TYPE, Exposition } from '../metrics/exposition.ts';
+import { type HostFacts, writeHostMetrics } from '../metrics/host-metrics.ts';
+import { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from './endpoint.ts';
+import { compressed, type Gzip, prefersGzip } from './scrape-encoding.ts';
 
 const JSON_HEADERS = { 'Content-Type': 'application/json' };
 const ALIVE: HttpResponse = { status: 200, headers: TEXT_HEADERS, body: 'ok\n' };

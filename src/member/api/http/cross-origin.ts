@@ -2,8 +2,8 @@
  * Decides from which pages, and under which names, a browser may reach a member. A browser sends a simple POST without asking
  * for permission, so CORS headers alone would not stop a page from writing. Its `Origin` header is checked instead.
  */
-import type { HttpRequest, HttpResponse } from '../../../base/platform/index.js';
-import { TEXT_HEADERS } from './endpoint.js';
+import type { HttpRequest, HttpResponse } from '../../../base/platform/index.ts';
+import { TEXT_HEADERS } from './endpoint.ts';
 
 export interface HttpOptions {
   /** The foreign origins that are allowed; `*` for all. */

@@ -1,6 +1,6 @@
 /** `/debug/vars` in the form of Go's expvar: one variable a line, its value as JSON. */
-import type { ProgressState, RaftStatus, Role } from '../../../raft/index.js';
-import type { Endpoint } from './endpoint.js';
+import type { ProgressState, RaftStatus, Role } from '../../../raft/index.ts';
+import type { Endpoint } from './endpoint.ts';
 
 /** Names and values, as they are to be shown. */
 export type DebugVariables = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
 /** The endpoint type of the router, and responses that many endpoints share. */
-import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/index.js';
+import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/index.ts';
 
 /** One row of the router: a path, or everything below one that ends with a slash. */
 export type Endpoint = readonly [path: string, response: (request: HttpRequest, respond: Respond) => void];

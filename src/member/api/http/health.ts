@@ -1,10 +1,10 @@
 /** `/health`, `/livez` and `/readyz` with etcd's texts. */
-import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/index.js';
-import { alarmName } from '../../../store/state-machine/index.js';
-import type { ApiContext } from '../v3/context.js';
-import { CHECKS, type CheckName, READYZ, runChecks } from '../v3/maintenance/readiness.js';
-import { type Endpoint, METHOD_NOT_ALLOWED, NOT_FOUND, TEXT_HEADERS } from './endpoint.js';
-import { HealthCounters } from './health-counters.js';
+import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/index.ts';
+import { alarmName } from '../../../store/state-machine/index.ts';
+import type { ApiContext } from '../v3/context.ts';
+import { CHECKS, type CheckName, READYZ, runChecks } from '../v3/maintenance/readiness.ts';
+import { type Endpoint, METHOD_NOT_ALLOWED, NOT_FOUND, TEXT_HEADERS } from './endpoint.ts';
+import { HealthCounters } from './health-counters.ts';
 
 /** etcd sets no content type, and Go infers this one from the body. */
 const HEALTH_HEADERS = { 'Content-Type': 'text/plain; charset=utf-8' };

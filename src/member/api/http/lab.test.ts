@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HttpRequest, HttpResponse } from '../../../base/platform/index.js';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import { type Assets, labEndpoint } from './lab.js';
+import type { HttpRequest, HttpResponse } from '../../../base/platform/index.ts';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import { type Assets, labEndpoint } from './lab.ts';
 
 const ASSETS: Assets = new Map([
   ['index.html', encodeUtf8('<!doctype html>')],

@@ -2,9 +2,9 @@
  * The Raft Lab: a page that runs the members of a cluster in the browser. It asks this server for its files and for
  * nothing else, which its policy makes sure of.
  */
-import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/index.js';
-import type { Endpoint } from './endpoint.js';
-import { NOT_FOUND, TEXT_HEADERS } from './endpoint.js';
+import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/index.ts';
+import type { Endpoint } from './endpoint.ts';
+import { NOT_FOUND, TEXT_HEADERS } from './endpoint.ts';
 
 /** Files by their path in the page's directory, with forward slashes. */
 export type Assets = ReadonlyMap<string, Uint8Array>;

@@ -1,9 +1,9 @@
 /** `/metrics`: a scrape, which is counted, too, as Go's handler does it. */
-import type { HttpResponse } from '../../../base/platform/index.js';
-import { EXPOSITION_CONTENT_TYPE, Exposition } from '../metrics/exposition.js';
-import { type Endpoint, TEXT_HEADERS } from './endpoint.js';
-import type { Gzip } from './scrape-encoding.js';
-import { SharedScrapes } from './shared-scrapes.js';
+import type { HttpResponse } from '../../../base/platform/index.ts';
+import { EXPOSITION_CONTENT_TYPE, Exposition } from '../metrics/exposition.ts';
+import { type Endpoint, TEXT_HEADERS } from './endpoint.ts';
+import type { Gzip } from './scrape-encoding.ts';
+import { SharedScrapes } from './shared-scrapes.ts';
 
 /** Writes the metrics of the moment. */
 export type MetricsWriter = (out: Exposition) => void;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { logRefusedOrigins } from './refused-origins.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { logRefusedOrigins } from './refused-origins.ts';
 
 test('a few refused origins are logged each minute, once each and in a bounded length', () => {
   const clock = new ManualClock();

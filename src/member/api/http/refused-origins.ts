@@ -1,5 +1,5 @@
 /** Logs the origins that the client port refuses. Anybody can send such requests, so the lines are limited in rate and length. */
-import type { Clock, LogSink } from '../../../base/platform/index.js';
+import type { Clock, LogSink } from '../../../base/platform/index.ts';
 
 /** In each interval, this many different origins are logged, once each. */
 const INTERVAL_MS = 60_000;

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { HttpRequest, HttpResponse } from '../../../base/platform/index.js';
-import { ByteWriter } from '../../../base/stdx/index.js';
-import { Reason } from '../../../rpc/wire/index.js';
-import type { Member, ReadContinuation } from '../../server/index.js';
-import type { ApiContext } from '../v3/context.js';
-import type { HttpOptions } from './cross-origin.js';
-import { healthEndpoints } from './health.js';
-import { HttpRouter } from './router.js';
-import { versionEndpoint } from './version.js';
+import type { HttpRequest, HttpResponse } from '../../../base/platform/index.ts';
+import { ByteWriter } from '../../../base/stdx/index.ts';
+import { Reason } from '../../../rpc/wire/index.ts';
+import type { Member, ReadContinuation } from '../../server/index.ts';
+import type { ApiContext } from '../v3/context.ts';
+import type { HttpOptions } from './cross-origin.ts';
+import { healthEndpoints } from './health.ts';
+import { HttpRouter } from './router.ts';
+import { versionEndpoint } from './version.ts';
 
 const OPEN: HttpOptions = { cors: ['*'], hostWhitelist: ['*'] };
 

@@ -1,5 +1,5 @@
 /** A port's HTTP: a table of endpoints, behind the checks of a request's host and origin. */
-import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/index.js';
+import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/index.ts';
 import {
   corsHeaders,
   FOREIGN_PAGE,
@@ -7,9 +7,9 @@ import {
   isAllowedHost,
   isFromForeignPage,
   misdirected,
-} from './cross-origin.js';
-import { type Endpoint, NOT_FOUND } from './endpoint.js';
-import { LAB_ROOT } from './lab.js';
+} from './cross-origin.ts';
+import { type Endpoint, NOT_FOUND } from './endpoint.ts';
+import { LAB_ROOT } from './lab.ts';
 
 /** Removes empty and dot segments, as Go's router does. A path that changes is redirected. */
 function cleanPath(path: string): string {

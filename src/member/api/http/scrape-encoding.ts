@@ -1,5 +1,5 @@
 /** Compresses the response to a scrape when Prometheus's Go client would. */
-import type { HttpRequest, HttpResponse } from '../../../base/platform/index.js';
+import type { HttpRequest, HttpResponse } from '../../../base/platform/index.ts';
 
 export type Gzip = (content: string | Uint8Array) => Uint8Array;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SCRAPES_MAX, SharedScrapes } from './shared-scrapes.js';
+import { SCRAPES_MAX, SharedScrapes } from './shared-scrapes.ts';
 
 test('concurrent scrapes share one response, too many are refused, and a later one gets a new response', async () => {
   let count = 0;

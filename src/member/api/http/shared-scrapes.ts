@@ -1,7 +1,7 @@
 /** Lets concurrent scrapes share one response, because each takes milliseconds and a hundred kilobytes. */
-import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/index.js';
-import { TEXT_HEADERS } from './endpoint.js';
-import { compressed, type Gzip, prefersGzip } from './scrape-encoding.js';
+import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/index.ts';
+import { TEXT_HEADERS } from './endpoint.ts';
+import { compressed, type Gzip, prefersGzip } from './scrape-encoding.ts';
 
 /** Every one of them gets a copy of the response at the same moment. */
 export const SCRAPES_MAX = 64;

@@ -1,5 +1,5 @@
 /** `/version`. */
-import { type Endpoint, METHOD_NOT_ALLOWED } from './endpoint.js';
+import { type Endpoint, METHOD_NOT_ALLOWED } from './endpoint.ts';
 
 /** `clusterVersion` is reported as both the cluster version and the storage version. */
 export function versionEndpoint(version: string, clusterVersion: () => string): Endpoint {

@@ -1,8 +1,8 @@
 /** Lists one level of the tree of keys. It seeks over subtrees and counts them by the leaves of the index. */
-import { afterSeparator, EMPTY_BYTES, type KeySpan, spanOfPrefix } from '../../../base/stdx/index.js';
-import { Child, type ChildrenRequest, type ChildrenResponse } from '../../../rpc/wire/index.js';
-import { PAGE_BYTES_MAX } from './limits.js';
-import { type Page, pageLimit, type Scan, type Sliced } from './scan.js';
+import { afterSeparator, EMPTY_BYTES, type KeySpan, spanOfPrefix } from '../../../base/stdx/index.ts';
+import { Child, type ChildrenRequest, type ChildrenResponse } from '../../../rpc/wire/index.ts';
+import { PAGE_BYTES_MAX } from './limits.ts';
+import { type Page, pageLimit, type Scan, type Sliced } from './scan.ts';
 
 export function* listChildren(scan: Scan, request: ChildrenRequest): Sliced<Page<ChildrenResponse>> {
   const total = yield* scan.count();

@@ -3,21 +3,21 @@
  * their version. Nothing here needs a leader.
  */
 
-import type { HttpCaller } from '../../../base/platform/index.js';
-import { EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.js';
-import { type MemberCondition, MemberReport, type MemberView } from '../../../rpc/wire/index.js';
-import { REPORT_HEADER } from '../../lifecycle/index.js';
-import { NO_RESPONSE, RESPONSE_TOO_LARGE, Requests, type WholeResponse } from '../../peer/index.js';
-import type { Member, PeerNetwork } from '../../server/index.js';
-import { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from '../http/endpoint.js';
-import { conditionInHeader } from './condition.js';
+import type { HttpCaller } from '../../../base/platform/index.ts';
+import { EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.ts';
+import { type MemberCondition, MemberReport, type MemberView } from '../../../rpc/wire/index.ts';
+import { REPORT_HEADER } from '../../lifecycle/index.ts';
+import { NO_RESPONSE, RESPONSE_TOO_LARGE, Requests, type WholeResponse } from '../../peer/index.ts';
+import type { Member, PeerNetwork } from '../../server/index.ts';
+import { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from '../http/endpoint.ts';
+import { conditionInHeader } from './condition.ts';
 import {
   REPORT_BYTES_MAX,
   REPORT_FRESH_MS,
   REPORT_RETRY_WAIT_MS,
   REPORT_TIMEOUT_FACTOR,
   REPORT_TIMEOUT_MS_MIN,
-} from './limits.js';
+} from './limits.ts';
 
 const REPORT_PATH = '/quoin/report';
 const CLUSTER_HEADER = 'x-etcd-cluster-id';

@@ -1,8 +1,8 @@
 /** A member's condition in the form that clients get. */
 
-import { crc32c, encodeUtf8 } from '../../../base/stdx/index.js';
-import { asCondition, type MemberCondition } from '../../../rpc/wire/index.js';
-import { type Condition, parseReport } from '../../lifecycle/index.js';
+import { crc32c, encodeUtf8 } from '../../../base/stdx/index.ts';
+import { asCondition, type MemberCondition } from '../../../rpc/wire/index.ts';
+import { type Condition, parseReport } from '../../lifecycle/index.ts';
 
 export function conditionMessage(condition: Condition): MemberCondition {
   const { name, phase, reason, clusterId = '', memberId = '', history = '', copies } = condition;

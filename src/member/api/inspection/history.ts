@@ -1,16 +1,16 @@
 /** Lists the changes of a range, newest first. One key is followed along its chain, and a range through the whole log. */
 
-import { commonPrefix, compareSlices, copyOf, type KeySpan } from '../../../base/stdx/index.js';
+import { commonPrefix, compareSlices, copyOf, type KeySpan } from '../../../base/stdx/index.ts';
 import type {
   HistoryRequest,
   HistoryResponse,
   KeyChange,
   KeyState,
   RevisionChanges,
-} from '../../../rpc/wire/index.js';
-import type { IndexCursor } from '../../../store/mvcc/index.js';
-import { FETCH_BYTES, PAGE_BYTES_MAX } from './limits.js';
-import { type Page, pageLimit, type Scan, type Sliced } from './scan.js';
+} from '../../../rpc/wire/index.ts';
+import type { IndexCursor } from '../../../store/mvcc/index.ts';
+import { FETCH_BYTES, PAGE_BYTES_MAX } from './limits.ts';
+import { type Page, pageLimit, type Scan, type Sliced } from './scan.ts';
 
 export interface HistoryBounds {
   /** The oldest readable revision, or 0. */

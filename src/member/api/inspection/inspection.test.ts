@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareInspection } from '../../../../tests/support/fixtures/api/inspection-model.js';
-import { REVISION_TIME_PRECISION } from './limits.js';
-import { RevisionTimes } from './revision-times.js';
+import { compareInspection } from '../../../../tests/support/fixtures/api/inspection-model.ts';
+import { REVISION_TIME_PRECISION } from './limits.ts';
+import { RevisionTimes } from './revision-times.ts';
 
 test('every method equals a naive model that sees only readable keys', () => compareInspection(1, 80));
 

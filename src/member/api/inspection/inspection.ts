@@ -1,7 +1,7 @@
 /** quoinpb.Inspection: checks each call, limits it to the keys that its caller may read, and runs it in slices. */
 
-import { type KeySpan, rangeOfSpan, spanOfPrefix, spanOfRange } from '../../../base/stdx/index.js';
-import { type MethodHandler, type ServerCall, Status } from '../../../rpc/transport/index.js';
+import { type KeySpan, rangeOfSpan, spanOfPrefix, spanOfRange } from '../../../base/stdx/index.ts';
+import { type MethodHandler, type ServerCall, Status } from '../../../rpc/transport/index.ts';
 import {
   ChildrenRequest,
   ChildrenResponse,
@@ -23,26 +23,26 @@ import {
   UsageResponse,
   WatchesRequest,
   WatchesResponse,
-} from '../../../rpc/wire/index.js';
-import type { Credentials } from '../../../store/auth/index.js';
-import type { WatchableStore } from '../../../store/mvcc/index.js';
-import { authReason } from '../../../store/state-machine/index.js';
-import { identify, refusalOf } from '../v3/auth/credentials.js';
-import { type ApiContext, refuse, refuseOverloaded } from '../v3/context.js';
-import { headerOf } from '../v3/maintenance/maintenance.js';
-import { replyWith, unaryMethod } from '../v3/unary.js';
-import { waitForDisk } from '../v3/wait-for-disk.js';
-import { whenReadable } from '../v3/when-readable.js';
-import { listChildren } from './children.js';
-import { readHistory } from './history.js';
-import { PATTERN_BYTES_MAX, SEPARATOR_BYTES_MAX } from './limits.js';
-import { listClients, listLeases, listWatches } from './listings.js';
-import { withoutPrivateParts } from './member-report.js';
-import { Pacer } from './pacer.js';
-import type { RevisionTimes } from './revision-times.js';
-import { type Page, Scan, type Sliced } from './scan.js';
-import { search } from './search.js';
-import { measureUsage } from './usage.js';
+} from '../../../rpc/wire/index.ts';
+import type { Credentials } from '../../../store/auth/index.ts';
+import type { WatchableStore } from '../../../store/mvcc/index.ts';
+import { authReason } from '../../../store/state-machine/index.ts';
+import { identify, refusalOf } from '../v3/auth/credentials.ts';
+import { type ApiContext, refuse, refuseOverloaded } from '../v3/context.ts';
+import { headerOf } from '../v3/maintenance/maintenance.ts';
+import { replyWith, unaryMethod } from '../v3/unary.ts';
+import { waitForDisk } from '../v3/wait-for-disk.ts';
+import { whenReadable } from '../v3/when-readable.ts';
+import { listChildren } from './children.ts';
+import { readHistory } from './history.ts';
+import { PATTERN_BYTES_MAX, SEPARATOR_BYTES_MAX } from './limits.ts';
+import { listClients, listLeases, listWatches } from './listings.ts';
+import { withoutPrivateParts } from './member-report.ts';
+import { Pacer } from './pacer.ts';
+import type { RevisionTimes } from './revision-times.ts';
+import { type Page, Scan, type Sliced } from './scan.ts';
+import { search } from './search.ts';
+import { measureUsage } from './usage.ts';
 
 export interface InspectionParts {
   readonly watchable: WatchableStore;

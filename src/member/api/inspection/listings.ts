@@ -1,18 +1,18 @@
 /** Bounded lists of a member's watchers and clients, and of the leases. */
 
-import { decodeLatin1, EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { decodeLatin1, EMPTY_BYTES } from '../../../base/stdx/index.ts';
 import type {
   ClientLoad,
   LeaseSummary,
   LeasesResponse,
   WatchedRange,
   WatchesResponse,
-} from '../../../rpc/wire/index.js';
-import type { WatchableStore } from '../../../store/mvcc/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import type { Shares } from '../fairness/shares.js';
-import { LISTED_MAX } from './limits.js';
-import type { Page, Sliced } from './scan.js';
+} from '../../../rpc/wire/index.ts';
+import type { WatchableStore } from '../../../store/mvcc/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import type { Shares } from '../fairness/shares.ts';
+import { LISTED_MAX } from './limits.ts';
+import type { Page, Sliced } from './scan.ts';
 
 const ITEMS_PER_STEP = 64;
 

@@ -1,12 +1,12 @@
 /** A member's account of its own state, for its peers and for the inspection service. */
 
-import type { MemberReport, MemberView, SlowRequest } from '../../../rpc/wire/index.js';
-import type { Condition } from '../../lifecycle/index.js';
-import type { AutomaticActions } from '../../server/index.js';
-import { Exposition } from '../metrics/exposition.js';
-import type { ApiContext } from '../v3/context.js';
-import { type MaintainedBackend, statusOf } from '../v3/maintenance/maintenance.js';
-import { conditionMessage, publicCondition } from './condition.js';
+import type { MemberReport, MemberView, SlowRequest } from '../../../rpc/wire/index.ts';
+import type { Condition } from '../../lifecycle/index.ts';
+import type { AutomaticActions } from '../../server/index.ts';
+import { Exposition } from '../metrics/exposition.ts';
+import type { ApiContext } from '../v3/context.ts';
+import { type MaintainedBackend, statusOf } from '../v3/maintenance/maintenance.ts';
+import { conditionMessage, publicCondition } from './condition.ts';
 
 /** What `doctor` and the console need. The number of keys is left out, because not every user may know it. */
 const REPORTED = new Set([

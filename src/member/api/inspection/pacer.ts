@@ -1,6 +1,6 @@
 /** Runs the inspection calls in slices, one call at a time, so that together they take a fixed share of the member. */
-import type { Clock } from '../../../base/platform/index.js';
-import { BUSY_FOR_MS, BUSY_REST_MS, BUSY_SLICE_MS, IDLE_SLICE_MS, RUNS_MAX } from './limits.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { BUSY_FOR_MS, BUSY_REST_MS, BUSY_SLICE_MS, IDLE_SLICE_MS, RUNS_MAX } from './limits.ts';
 
 /** Does a little work, and returns false when there is no more. */
 export type Step = () => boolean;

@@ -2,8 +2,8 @@
  * Says about when this member applied a revision. Revisions carry no time, so the member samples its revision once a
  * second. The table is local, in memory, and of a fixed size.
  */
-import { partitionPoint } from '../../../base/stdx/index.js';
-import { REVISION_TIME_PRECISION, REVISION_TIMES_MAX } from './limits.js';
+import { partitionPoint } from '../../../base/stdx/index.ts';
+import { REVISION_TIME_PRECISION, REVISION_TIMES_MAX } from './limits.ts';
 
 export class RevisionTimes {
   readonly #revisions = new Float64Array(REVISION_TIMES_MAX);

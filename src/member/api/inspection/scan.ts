@@ -1,7 +1,7 @@
 /** What the methods that read keys have in common. Each is a generator that yields wherever it may pause, or the load that it needs. */
 
-import { clipSpans, type KeySpan, type Loading } from '../../../base/stdx/index.js';
-import type { IndexCursor } from '../../../store/mvcc/index.js';
+import { clipSpans, type KeySpan, type Loading } from '../../../base/stdx/index.ts';
+import type { IndexCursor } from '../../../store/mvcc/index.ts';
 import {
   BUSY_PAGE_MS_MAX,
   PAGE_ITEMS_MAX,
@@ -10,7 +10,7 @@ import {
   STEP_BYTES,
   STEP_LEAVES,
   VISIT_BYTES,
-} from './limits.js';
+} from './limits.ts';
 
 export type Sliced<T> = Generator<Loading, T>;
 

@@ -1,8 +1,8 @@
 /** Searches keys, and optionally their values, at one revision. */
-import { copyOf, EMPTY_BYTES, type Loading, Wildcard } from '../../../base/stdx/index.js';
-import type { SearchHit, SearchRequest, SearchResponse } from '../../../rpc/wire/index.js';
-import { EXCERPT_BYTES, EXCERPT_LEAD_BYTES, FETCH_BYTES, PAGE_BYTES_MAX } from './limits.js';
-import { type Page, pageLimit, type Scan, type Sliced } from './scan.js';
+import { copyOf, EMPTY_BYTES, type Loading, Wildcard } from '../../../base/stdx/index.ts';
+import type { SearchHit, SearchRequest, SearchResponse } from '../../../rpc/wire/index.ts';
+import { EXCERPT_BYTES, EXCERPT_LEAD_BYTES, FETCH_BYTES, PAGE_BYTES_MAX } from './limits.ts';
+import { type Page, pageLimit, type Scan, type Sliced } from './scan.ts';
 
 export function* search(scan: Scan, request: SearchRequest): Sliced<Page<SearchResponse>> {
   const { cursor, revision } = scan;

@@ -1,8 +1,8 @@
 /** Adds up the stored sizes below each child of a prefix. The index knows them, so no value is read. */
-import { afterSeparator, compareSlices, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { Child, type UsageRequest, type UsageResponse } from '../../../rpc/wire/index.js';
-import { LARGEST_KEYS, PAGE_BYTES_MAX, PAGE_ITEMS_MAX } from './limits.js';
-import type { Page, Scan, Sliced } from './scan.js';
+import { afterSeparator, compareSlices, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { Child, type UsageRequest, type UsageResponse } from '../../../rpc/wire/index.ts';
+import { LARGEST_KEYS, PAGE_BYTES_MAX, PAGE_ITEMS_MAX } from './limits.ts';
+import type { Page, Scan, Sliced } from './scan.ts';
 
 type Sum = { -readonly [K in keyof Child]: Child[K] };
 

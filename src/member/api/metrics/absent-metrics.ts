@@ -1,6 +1,6 @@
 /** The etcd metrics that are always 0 in Quoin. */
-import { BucketHistogram, exponentialBounds } from '../../../base/stdx/index.js';
-import type { Exposition } from './exposition.js';
+import { BucketHistogram, exponentialBounds } from '../../../base/stdx/index.ts';
+import type { Exposition } from './exposition.ts';
 
 /** The bounds are those of etcd. Nothing is ever counted. */
 const HISTOGRAMS = [

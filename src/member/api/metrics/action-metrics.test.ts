@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AutomaticActions } from '../../server/index.js';
-import { writeActionMetrics } from './action-metrics.js';
-import { Exposition } from './exposition.js';
+import { AutomaticActions } from '../../server/index.ts';
+import { writeActionMetrics } from './action-metrics.ts';
+import { Exposition } from './exposition.ts';
 
 test('every automatic action is logged and counted, and only the latest are kept', () => {
   let now = 0;

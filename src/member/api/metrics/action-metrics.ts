@@ -1,6 +1,6 @@
 /** The metrics of automatic actions, which etcd does not have. */
-import type { AutomaticActions } from '../../server/index.js';
-import type { Exposition } from './exposition.js';
+import type { AutomaticActions } from '../../server/index.ts';
+import type { Exposition } from './exposition.ts';
 
 export function writeActionMetrics(out: Exposition, actions: AutomaticActions): void {
   const totals = [...actions.totals];

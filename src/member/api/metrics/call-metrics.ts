@@ -1,8 +1,8 @@
 /** Calls of clients, under the names that Go's gRPC monitoring library made common. */
-import type { BucketHistogram } from '../../../base/stdx/index.js';
-import type { CallCounters, MethodCounters, OutcomeTimes } from '../../../rpc/transport/index.js';
-import { RPC_METHODS, type RpcMethod } from '../../../rpc/wire/index.js';
-import type { Exposition, Labels } from './exposition.js';
+import type { BucketHistogram } from '../../../base/stdx/index.ts';
+import type { CallCounters, MethodCounters, OutcomeTimes } from '../../../rpc/transport/index.ts';
+import { RPC_METHODS, type RpcMethod } from '../../../rpc/wire/index.ts';
+import type { Exposition, Labels } from './exposition.ts';
 
 /** Names of the status codes from 0 on, as that library spells them. */
 const CODE_NAMES = [

@@ -1,10 +1,10 @@
 /** The metrics of a member's place in its cluster, which etcd does not have. */
 
-import { includesUrl } from '../../../base/stdx/index.js';
-import type { Condition, Conflict } from '../../lifecycle/index.js';
-import type { Member } from '../../server/index.js';
-import { conditionMessage } from '../inspection/condition.js';
-import type { Exposition, Labels } from './exposition.js';
+import { includesUrl } from '../../../base/stdx/index.ts';
+import type { Condition, Conflict } from '../../lifecycle/index.ts';
+import type { Member } from '../../server/index.ts';
+import { conditionMessage } from '../inspection/condition.ts';
+import type { Exposition, Labels } from './exposition.ts';
 
 const PHASES: readonly Condition['phase'][] = ['starting', 'waiting', 'repairing', 'serving'];
 const CONFLICT_KINDS: readonly Conflict['kind'][] = ['history', 'cluster', 'twin'];

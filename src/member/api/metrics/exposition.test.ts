@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BucketHistogram } from '../../../base/stdx/index.js';
-import { Exposition, numberText } from './exposition.js';
+import { BucketHistogram } from '../../../base/stdx/index.ts';
+import { Exposition, numberText } from './exposition.ts';
 
 test('numbers read as Go prints them', () => {
   const expected: [number, string][] = [

@@ -5,7 +5,7 @@
  * would need an object with a hashed label set for each of about two thousand series, refilled at each scrape only to
  * be printed.
  */
-import type { BucketHistogram } from '../../../base/stdx/index.js';
+import type { BucketHistogram } from '../../../base/stdx/index.ts';
 
 export const EXPOSITION_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 

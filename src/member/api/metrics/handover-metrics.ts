@@ -1,6 +1,6 @@
 /** The metrics of where the leader is and why it has moved, which etcd does not have. */
-import { HANDOVER_REASONS, type Member, STAY_REASONS } from '../../server/index.js';
-import type { Exposition } from './exposition.js';
+import { HANDOVER_REASONS, type Member, STAY_REASONS } from '../../server/index.ts';
+import type { Exposition } from './exposition.ts';
 
 export function writeHandoverMetrics(out: Exposition, { handovers, counters }: Member): void {
   const { priorities, stayReason } = handovers;

@@ -1,5 +1,5 @@
 /** The metrics of a member's disks, certificates, log output and measured memory, which etcd does not have. */
-import type { Exposition, Labels } from './exposition.js';
+import type { Exposition, Labels } from './exposition.ts';
 
 export interface VolumeSpace {
   /** `wal` only if the log has a file system of its own. */

@@ -1,27 +1,27 @@
 /** All metrics that a member exports on `/metrics`, under etcd's names. */
-import type { AutomaticActions, Logins, Member } from '../../server/index.js';
-import type { Traffic } from '../fairness/traffic.js';
-import type { HealthCounters } from '../http/health-counters.js';
-import type { WatchTimes } from '../v3/watch/watch-times.js';
-import { writeAbsentMetrics } from './absent-metrics.js';
-import { writeActionMetrics } from './action-metrics.js';
-import type { CallMetrics } from './call-metrics.js';
-import type { Exposition } from './exposition.js';
-import { writeMemoryMetrics } from './memory-metrics.js';
-import { type MeasuredNetwork, writeNetworkMetrics } from './network-metrics.js';
+import type { AutomaticActions, Logins, Member } from '../../server/index.ts';
+import type { Traffic } from '../fairness/traffic.ts';
+import type { HealthCounters } from '../http/health-counters.ts';
+import type { WatchTimes } from '../v3/watch/watch-times.ts';
+import { writeAbsentMetrics } from './absent-metrics.ts';
+import { writeActionMetrics } from './action-metrics.ts';
+import type { CallMetrics } from './call-metrics.ts';
+import type { Exposition } from './exposition.ts';
+import { writeMemoryMetrics } from './memory-metrics.ts';
+import { type MeasuredNetwork, writeNetworkMetrics } from './network-metrics.ts';
 import {
   type FeatureGates,
   writeFeatureMetrics,
   writeHealthMetrics,
   writeServerMetrics,
-} from './server-metrics.js';
+} from './server-metrics.ts';
 import {
   type MeasuredStorage,
   writeStorageMetrics,
   writeWatchMetrics,
   writeWatchTimes,
-} from './storage-metrics.js';
-import { writeTrafficMetrics } from './traffic-metrics.js';
+} from './storage-metrics.ts';
+import { writeTrafficMetrics } from './traffic-metrics.ts';
 
 export interface MeasuredMember {
   readonly member: Member;

@@ -1,7 +1,7 @@
 /** The metrics of the memory that a member's data needs, which etcd does not have. */
-import { memoryNeededFor } from '../../../base/memory/index.js';
-import type { MemoryBudget } from '../../server/index.js';
-import type { Exposition } from './exposition.js';
+import { memoryNeededFor } from '../../../base/memory/index.ts';
+import type { MemoryBudget } from '../../server/index.ts';
+import type { Exposition } from './exposition.ts';
 
 export function writeMemoryMetrics(out: Exposition, budget: MemoryBudget): void {
   const { dataBytes, usedBytes, limitBytes, memoryBytes, plan, reading } = budget;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Exposition } from './exposition.js';
-import { writeNetworkMetrics } from './network-metrics.js';
+import { Exposition } from './exposition.ts';
+import { writeNetworkMetrics } from './network-metrics.ts';
 
 test('only a peer that is reached through another has a detour, which names both by their IDs', () => {
   const out = new Exposition();

@@ -1,6 +1,6 @@
 /** The metrics of the peer network. */
-import type { PeerCounters, SnapshotCounters } from '../../peer/index.js';
-import type { Exposition, Labels } from './exposition.js';
+import type { PeerCounters, SnapshotCounters } from '../../peer/index.ts';
+import type { Exposition, Labels } from './exposition.ts';
 
 /** What the metrics need from the network. A member without peers has none. */
 export interface MeasuredNetwork {

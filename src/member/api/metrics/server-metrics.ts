@@ -1,11 +1,11 @@
 /** The member: its role, its proposals and reads, its health, its ids and version. */
 
-import { RequestKind } from '../../../rpc/wire/index.js';
-import { alarmName } from '../../../store/state-machine/index.js';
-import type { ApplyCount, Member } from '../../server/index.js';
-import type { HealthCounters } from '../http/health-counters.js';
-import type { Exposition, Labels } from './exposition.js';
-import { writeHandoverMetrics } from './handover-metrics.js';
+import { RequestKind } from '../../../rpc/wire/index.ts';
+import { alarmName } from '../../../store/state-machine/index.ts';
+import type { ApplyCount, Member } from '../../server/index.ts';
+import type { HealthCounters } from '../http/health-counters.ts';
+import type { Exposition, Labels } from './exposition.ts';
+import { writeHandoverMetrics } from './handover-metrics.ts';
 
 /** etcd's names of the requests that go through the log; kinds of Quoin's own are named in the same manner. */
 const OPERATION_NAMES: Readonly<Record<RequestKind, string>> = {

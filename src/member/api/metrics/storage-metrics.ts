@@ -1,10 +1,10 @@
 /** Log, backend, store, leases and watchers. */
 
-import type { BucketHistogram } from '../../../base/stdx/index.js';
-import type { StoreCounters, WatchableStore } from '../../../store/mvcc/index.js';
-import type { Member, MemberCounters } from '../../server/index.js';
-import type { WatchTimes } from '../v3/watch/watch-times.js';
-import type { Exposition } from './exposition.js';
+import type { BucketHistogram } from '../../../base/stdx/index.ts';
+import type { StoreCounters, WatchableStore } from '../../../store/mvcc/index.ts';
+import type { Member, MemberCounters } from '../../server/index.ts';
+import type { WatchTimes } from '../v3/watch/watch-times.ts';
+import type { Exposition } from './exposition.ts';
 
 /** Storage that is not reached through the member. */
 export interface MeasuredStorage {

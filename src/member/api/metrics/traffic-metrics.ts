@@ -1,7 +1,7 @@
 /** The metrics of fair sharing and of the memory for responses, which etcd does not have. */
-import { REFUSAL_REASONS, type RefusalReason, type Refusals } from '../../../base/platform/index.js';
-import type { Traffic } from '../fairness/traffic.js';
-import type { Exposition } from './exposition.js';
+import { REFUSAL_REASONS, type RefusalReason, type Refusals } from '../../../base/platform/index.ts';
+import type { Traffic } from '../fairness/traffic.ts';
+import type { Exposition } from './exposition.ts';
 
 export function writeRefusalMetrics(out: Exposition, { totals }: Refusals): void {
   // Every reason is listed from the start, or Prometheus would not see its first increase.

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import type { Phase, PhaseMark } from '../../../base/platform/index.js';
-import { type Entry, EntryKind, type Update } from '../../../raft/index.js';
-import type { TimedCall } from '../../../rpc/transport/index.js';
-import { BatchTimes } from '../../server/batch-times.js';
-import type { EntryFormat } from '../../server/index.js';
-import { intervalsOf, totalsOf } from './breakdown.js';
-import { SlowRequests } from './slow-requests.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import type { Phase, PhaseMark } from '../../../base/platform/index.ts';
+import { type Entry, EntryKind, type Update } from '../../../raft/index.ts';
+import type { TimedCall } from '../../../rpc/transport/index.ts';
+import { BatchTimes } from '../../server/batch-times.ts';
+import type { EntryFormat } from '../../server/index.ts';
+import { intervalsOf, totalsOf } from './breakdown.ts';
+import { SlowRequests } from './slow-requests.ts';
 
 /** An entry's only byte is its request's ID. */
 const FORMAT = {

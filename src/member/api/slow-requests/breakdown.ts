@@ -1,8 +1,8 @@
 /** Divides the duration of a call into steps, from the phases that the call has recorded and from the times of the member's batches. */
-import type { Phase, PhaseMark, Step } from '../../../base/platform/index.js';
-import type { TimedCall } from '../../../rpc/transport/index.js';
-import type { AppendTimes, Member, Periods } from '../../server/index.js';
-import type { SliceWaits } from '../fairness/read-queue.js';
+import type { Phase, PhaseMark, Step } from '../../../base/platform/index.ts';
+import type { TimedCall } from '../../../rpc/transport/index.ts';
+import type { AppendTimes, Member, Periods } from '../../server/index.ts';
+import type { SliceWaits } from '../fairness/read-queue.ts';
 
 export interface Interval {
   readonly step: Step;

@@ -1,10 +1,10 @@
 /** Explains slow calls for the log, and keeps a sample of the recent ones for the inspection service. */
-import { durationText } from '../../../base/platform/index.js';
-import { decodeLossless, EMPTY_BYTES, printable } from '../../../base/stdx/index.js';
-import type { ServerCall, SlowCallObserver, TimedCall } from '../../../rpc/transport/index.js';
-import type { SlowRequest } from '../../../rpc/wire/index.js';
-import type { ApiContext } from '../v3/context.js';
-import { type BreakdownMember, intervalsOf, marksOf, totalsOf } from './breakdown.js';
+import { durationText } from '../../../base/platform/index.ts';
+import { decodeLossless, EMPTY_BYTES, printable } from '../../../base/stdx/index.ts';
+import type { ServerCall, SlowCallObserver, TimedCall } from '../../../rpc/transport/index.ts';
+import type { SlowRequest } from '../../../rpc/wire/index.ts';
+import type { ApiContext } from '../v3/context.ts';
+import { type BreakdownMember, intervalsOf, marksOf, totalsOf } from './breakdown.ts';
 
 /** The list is part of each report to another member, so it is short. */
 const KEPT_MAX = 32;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
-import { ServiceFixture } from '../../../../tests/support/fixtures/api/service-fixture.js';
+import { ServiceFixture } from '../../../../tests/support/fixtures/api/service-fixture.ts';
 import {
   accepted,
   CLUSTER_ID,
   MEMBER_ID,
   TERM,
-} from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
+} from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
 import {
   MemberAddRequest,
   MemberAddResponse,
@@ -20,9 +20,9 @@ import {
   MemberUpdateResponse,
   Reason,
   type Refusal,
-} from '../../../rpc/wire/index.js';
-import type { Member } from '../../../store/membership/index.js';
-import { clusterService } from './cluster.js';
+} from '../../../rpc/wire/index.ts';
+import type { Member } from '../../../store/membership/index.ts';
+import { clusterService } from './cluster.ts';
 
 const SELF: Member = {
   id: MEMBER_ID,

@@ -3,8 +3,8 @@
  * responses carry no revision.
  */
 
-import type { MethodHandler, ServerCall } from '../../../rpc/transport/index.js';
-import type { Refusal } from '../../../rpc/wire/index.js';
+import type { MethodHandler, ServerCall } from '../../../rpc/transport/index.ts';
+import type { Refusal } from '../../../rpc/wire/index.ts';
 import {
   MemberAddRequest,
   MemberAddResponse,
@@ -18,12 +18,12 @@ import {
   MemberUpdateResponse,
   type MessageType,
   type ResponseHeader,
-} from '../../../rpc/wire/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
-import { withTokenForLeader } from './auth/credentials.js';
-import { type ApiContext, refuse } from './context.js';
-import { isTurnedAway } from './turning-away.js';
-import { replyWith, unaryMethod } from './unary.js';
+} from '../../../rpc/wire/index.ts';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
+import { withTokenForLeader } from './auth/credentials.ts';
+import { type ApiContext, refuse } from './context.ts';
+import { isTurnedAway } from './turning-away.ts';
+import { replyWith, unaryMethod } from './unary.ts';
 
 const ROOT_ONLY = { needs: 'root' } as const;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MalformedError } from '../../../base/stdx/index.js';
-import type { ServerCall } from '../../../rpc/transport/index.js';
-import { refuseMalformed, refuseMalformedMessage } from './context.js';
+import { MalformedError } from '../../../base/stdx/index.ts';
+import type { ServerCall } from '../../../rpc/transport/index.ts';
+import { refuseMalformed, refuseMalformedMessage } from './context.ts';
 
 function statusOf(refusing: (call: ServerCall, error: unknown) => void, error: unknown): [number, string] {
   let status: [number, string] | undefined;

@@ -1,11 +1,11 @@
 /** The services' common parts. */
-import type { LogSink, RefusalReason } from '../../../base/platform/index.js';
-import { type ByteWriter, MalformedError } from '../../../base/stdx/index.js';
-import { type ServerCall, Status } from '../../../rpc/transport/index.js';
-import { Reason, type Refusal } from '../../../rpc/wire/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import { type Logins, type Member, overloaded } from '../../server/index.js';
-import type { Traffic } from '../fairness/traffic.js';
+import type { LogSink, RefusalReason } from '../../../base/platform/index.ts';
+import { type ByteWriter, MalformedError } from '../../../base/stdx/index.ts';
+import { type ServerCall, Status } from '../../../rpc/transport/index.ts';
+import { Reason, type Refusal } from '../../../rpc/wire/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import { type Logins, type Member, overloaded } from '../../server/index.ts';
+import type { Traffic } from '../fairness/traffic.ts';
 
 export interface ApiOptions {
   readonly maxTxnOps: number;

@@ -3,7 +3,7 @@
  * timeout and gives up after three checks in a row, because reconnecting streams is expensive. The timer runs only
  * while such streams are open.
  */
-import type { Clock, Timer } from '../../../base/platform/index.js';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
 
 const LEADERLESS_CHECKS_MAX = 3;
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeCall } from '../../../../tests/support/fixtures/api/service-fixture.js';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { Refusals } from '../../../base/platform/index.js';
-import type { MethodHandler, ServerCall, ServiceTable } from '../../../rpc/transport/index.js';
-import { OPEN_ENDED_METHODS, OpenEndedCalls } from './open-ended-calls.js';
+import { FakeCall } from '../../../../tests/support/fixtures/api/service-fixture.ts';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { Refusals } from '../../../base/platform/index.ts';
+import type { MethodHandler, ServerCall, ServiceTable } from '../../../rpc/transport/index.ts';
+import { OPEN_ENDED_METHODS, OpenEndedCalls } from './open-ended-calls.ts';
 
 const STOPPED = '14 etcdserver: server stopped';
 const NOTHING = new Uint8Array(0);

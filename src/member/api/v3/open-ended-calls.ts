@@ -5,17 +5,17 @@
  * memory. Each connection can always open one keep-alive call that is not ended for that, because its leases would expire.
  */
 
-import type { Refusals } from '../../../base/platform/index.js';
-import { must } from '../../../base/stdx/index.js';
+import type { Refusals } from '../../../base/platform/index.ts';
+import { must } from '../../../base/stdx/index.ts';
 import {
   type MethodHandler,
   OPEN_ENDED_CALL_BYTES,
   type ServerCall,
   type ServiceTable,
-} from '../../../rpc/transport/index.js';
-import { Reason, type Refusal, RPC_METHODS } from '../../../rpc/wire/index.js';
-import { overloaded } from '../../server/index.js';
-import { refuse } from './context.js';
+} from '../../../rpc/transport/index.ts';
+import { Reason, type Refusal, RPC_METHODS } from '../../../rpc/wire/index.ts';
+import { overloaded } from '../../server/index.ts';
+import { refuse } from './context.ts';
 
 export const KEEP_ALIVE = '/etcdserverpb.Lease/LeaseKeepAlive';
 export const WATCH = '/etcdserverpb.Watch/Watch';

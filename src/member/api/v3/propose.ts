@@ -1,20 +1,20 @@
-import type { ServerCall } from '../../../rpc/transport/index.js';
-import { Reason, type Refusal, RequestKind } from '../../../rpc/wire/index.js';
-import type { Credentials } from '../../../store/auth/index.js';
-import { authReason, contestedProposal } from '../../../store/state-machine/index.js';
-import { overloaded, type Waiter } from '../../server/index.js';
+import type { ServerCall } from '../../../rpc/transport/index.ts';
+import { Reason, type Refusal, RequestKind } from '../../../rpc/wire/index.ts';
+import type { Credentials } from '../../../store/auth/index.ts';
+import { authReason, contestedProposal } from '../../../store/state-machine/index.ts';
+import { overloaded, type Waiter } from '../../server/index.ts';
 import {
   READ_BYTES_PER_COST,
   SMALL_RESPONSE_BYTES,
   WRITE_COST,
   WRITTEN_BYTES_PER_COST,
-} from '../fairness/limits.js';
-import type { Share } from '../fairness/shares.js';
-import { TXN_COPIES } from '../fairness/traffic.js';
-import { identify } from './auth/credentials.js';
-import { type ApiContext, refuse, refuseOverloaded } from './context.js';
-import { isTurnedAway } from './turning-away.js';
-import { whenReadable } from './when-readable.js';
+} from '../fairness/limits.ts';
+import type { Share } from '../fairness/shares.ts';
+import { TXN_COPIES } from '../fairness/traffic.ts';
+import { identify } from './auth/credentials.ts';
+import { type ApiContext, refuse, refuseOverloaded } from './context.ts';
+import { isTurnedAway } from './turning-away.ts';
+import { whenReadable } from './when-readable.ts';
 
 /** etcd's log checks no permission for compactions and lease grants, so their proposer must. */
 export function refusalBefore(

@@ -1,13 +1,13 @@
 /** The services of a standby: serializable reads, authentication and its status. It has a replica of the state, but no log. */
 
-import type { Clock, LogSink } from '../../../base/platform/index.js';
-import { ByteWriter } from '../../../base/stdx/index.js';
+import type { Clock, LogSink } from '../../../base/platform/index.ts';
+import { ByteWriter } from '../../../base/stdx/index.ts';
 import {
   type MethodHandler,
   type ServerCall,
   type ServiceTable,
   Status,
-} from '../../../rpc/transport/index.js';
+} from '../../../rpc/transport/index.ts';
 import {
   AuthenticateResponse,
   Reason,
@@ -16,25 +16,25 @@ import {
   StatusRequest,
   StatusResponse,
   TokenIssue,
-} from '../../../rpc/wire/index.js';
-import type { Backend } from '../../../store/mvcc/index.js';
+} from '../../../rpc/wire/index.ts';
+import type { Backend } from '../../../store/mvcc/index.ts';
 import {
   checkTxn,
   type HeaderWriter,
   isReadOnlyTxn,
   type StateMachine,
-} from '../../../store/state-machine/index.js';
-import { type LoginOptions, Logins, type Member } from '../../server/index.js';
-import type { RateLimits } from '../fairness/rate-limits.js';
-import type { Traffic } from '../fairness/traffic.js';
-import { logIn, loginMethod } from './auth/auth.js';
-import { knownUser } from './auth/credentials.js';
-import { type ApiOptions, type ReadContext, refuse, refuseMalformed } from './context.js';
-import { decodeTxn } from './kv/kv.js';
-import { RangeMethod } from './kv/range.js';
-import { rateLimited } from './kv/rate-limited.js';
-import { readTxn } from './kv/read-txn.js';
-import { replyWith, unaryMethod } from './unary.js';
+} from '../../../store/state-machine/index.ts';
+import { type LoginOptions, Logins, type Member } from '../../server/index.ts';
+import type { RateLimits } from '../fairness/rate-limits.ts';
+import type { Traffic } from '../fairness/traffic.ts';
+import { logIn, loginMethod } from './auth/auth.ts';
+import { knownUser } from './auth/credentials.ts';
+import { type ApiOptions, type ReadContext, refuse, refuseMalformed } from './context.ts';
+import { decodeTxn } from './kv/kv.ts';
+import { RangeMethod } from './kv/range.ts';
+import { rateLimited } from './kv/rate-limited.ts';
+import { readTxn } from './kv/read-txn.ts';
+import { replyWith, unaryMethod } from './unary.ts';
 
 const READ_ONLY: Refusal = {
   code: Status.FAILED_PRECONDITION,

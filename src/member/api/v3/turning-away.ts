@@ -2,10 +2,10 @@
  * Refuses the calls that a member cannot serve while its disk is stalled or it is cut off, so that their clients try another member.
  * Clients repeat even a write after this error, so a call gets it only before anything of it is proposed.
  */
-import type { MethodHandler, ServerCall, ServiceTable, StreamCall } from '../../../rpc/transport/index.js';
-import { Reason } from '../../../rpc/wire/index.js';
-import { isOwnClient, movesOn, movesWatches } from '../../server/index.js';
-import { type ApiContext, type ReadContext, refuse } from './context.js';
+import type { MethodHandler, ServerCall, ServiceTable, StreamCall } from '../../../rpc/transport/index.ts';
+import { Reason } from '../../../rpc/wire/index.ts';
+import { isOwnClient, movesOn, movesWatches } from '../../server/index.ts';
+import { type ApiContext, type ReadContext, refuse } from './context.ts';
 import {
   PATIENT_CALL_MS,
   PATIENT_DELAY_MS_MAX,
@@ -13,8 +13,8 @@ import {
   REFUSAL_DELAY_MS_MAX,
   REFUSAL_DELAY_SHARE,
   STREAM_REFUSAL_DELAY_MS,
-} from './limits.js';
-import { KEEP_ALIVE, OBSERVE, type OpenEndedCalls, WAITS, WATCH } from './open-ended-calls.js';
+} from './limits.ts';
+import { KEEP_ALIVE, OBSERVE, type OpenEndedCalls, WAITS, WATCH } from './open-ended-calls.ts';
 
 /**
  * Every call of these needs new entries. The services for keys and leases, and the list of members, also have calls that go on, and

@@ -1,8 +1,8 @@
 /** Unary methods whose messages go through the table-driven codec: everything that is not hot. */
-import type { MethodHandler, ServerCall } from '../../../rpc/transport/index.js';
-import type { MessageType } from '../../../rpc/wire/index.js';
-import { SMALL_RESPONSE_BYTES } from '../fairness/limits.js';
-import { identify, type Needed, refusalOf } from './auth/credentials.js';
+import type { MethodHandler, ServerCall } from '../../../rpc/transport/index.ts';
+import type { MessageType } from '../../../rpc/wire/index.ts';
+import { SMALL_RESPONSE_BYTES } from '../fairness/limits.ts';
+import { identify, type Needed, refusalOf } from './auth/credentials.ts';
 import {
   admit,
   emptyScratch,
@@ -10,7 +10,7 @@ import {
   refuse,
   refuseMalformed,
   refuseOverloaded,
-} from './context.js';
+} from './context.ts';
 
 /** Sends the response of a call. */
 export function replyWith<T>(

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type FakeCall, ServiceFixture } from '../../../../tests/support/fixtures/api/service-fixture.js';
+import { type FakeCall, ServiceFixture } from '../../../../tests/support/fixtures/api/service-fixture.ts';
 import {
   ColdStore,
   KEYS,
   keyOf,
   OLD_REVISION,
   valueFor,
-} from '../../../../tests/support/fixtures/mvcc/cold-store.js';
+} from '../../../../tests/support/fixtures/mvcc/cold-store.ts';
 import {
   accepted,
   bytes,
@@ -18,7 +18,7 @@ import {
   rangeOp,
   remove,
   txnOp,
-} from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
+} from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
 import {
   CompareResult,
   CompareTarget,
@@ -29,9 +29,9 @@ import {
   SortOrder,
   SortTarget,
   TxnRequest,
-} from '../../../rpc/wire/index.js';
-import { LOADING_CALLS_MAX } from '../fairness/limits.js';
-import { kvService } from './kv/kv.js';
+} from '../../../rpc/wire/index.ts';
+import { LOADING_CALLS_MAX } from '../fairness/limits.ts';
+import { kvService } from './kv/kv.ts';
 
 const REFUSED = '14 there is no connection available';
 const ALL = { key: 'k', rangeEnd: 'l' };

@@ -1,12 +1,12 @@
 /** Lets a call wait for a record that is not cached, or sends it to another member if the disk hangs. */
-import type { ServerCall } from '../../../rpc/transport/index.js';
-import { Reason, type Refusal } from '../../../rpc/wire/index.js';
-import { afterLoad, isHung, whenHung } from '../../server/index.js';
-import type { Waiting } from '../fairness/fair-queue.js';
-import type { Share } from '../fairness/shares.js';
-import { type ReadContext, refuse } from './context.js';
-import { HUNG_DISK_DELAY_MS_MAX, REFUSAL_DELAY_SHARE } from './limits.js';
-import { isGoClient } from './turning-away.js';
+import type { ServerCall } from '../../../rpc/transport/index.ts';
+import { Reason, type Refusal } from '../../../rpc/wire/index.ts';
+import { afterLoad, isHung, whenHung } from '../../server/index.ts';
+import type { Waiting } from '../fairness/fair-queue.ts';
+import type { Share } from '../fairness/shares.ts';
+import { type ReadContext, refuse } from './context.ts';
+import { HUNG_DISK_DELAY_MS_MAX, REFUSAL_DELAY_SHARE } from './limits.ts';
+import { isGoClient } from './turning-away.ts';
 
 /** False for a standby and for the only voter, whose clients have nowhere else to go. */
 export function mayRefuseForDisk({ member, machine }: ReadContext): boolean {

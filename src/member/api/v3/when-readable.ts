@@ -1,10 +1,10 @@
 /** Before a read the local state must be new enough, and the caller known. */
 
-import type { ServerCall } from '../../../rpc/transport/index.js';
-import type { Credentials } from '../../../store/auth/index.js';
-import { identify } from './auth/credentials.js';
-import { type ReadContext, refuse } from './context.js';
-import { isTurnedAway } from './turning-away.js';
+import type { ServerCall } from '../../../rpc/transport/index.ts';
+import type { Credentials } from '../../../store/auth/index.ts';
+import { identify } from './auth/credentials.ts';
+import { type ReadContext, refuse } from './context.ts';
+import { isTurnedAway } from './turning-away.ts';
 
 /** Continues when the local state may be read and the caller is identified. */
 export function whenReadable(

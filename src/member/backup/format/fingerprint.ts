@@ -1,8 +1,8 @@
 /** Fingerprints of the entries in blocks, by which a member recognizes the log of its own cluster incarnation. */
-import { crc32c } from '../../../base/stdx/index.js';
-import { isRequest } from './link.js';
-import type { Fingerprint } from './records.js';
-import { type Block, BlockCursor } from './segment.js';
+import { crc32c } from '../../../base/stdx/index.ts';
+import { isRequest } from './link.ts';
+import type { Fingerprint } from './records.ts';
+import { type Block, BlockCursor } from './segment.ts';
 
 /** Moves a cursor to the entry `index`, if one of the blocks has it. */
 export function cursorAt(blocks: readonly Block[], index: number): BlockCursor | undefined {

@@ -3,9 +3,9 @@
  * link at an index are equal up to there. A segment's name has the links before and after it, which chains segments.
  */
 
-import { crc32c, encodeUtf8 } from '../../../base/stdx/index.js';
-import { EntryKind } from '../../../raft/index.js';
-import { type Block, BlockCursor } from './segment.js';
+import { crc32c, encodeUtf8 } from '../../../base/stdx/index.ts';
+import { EntryKind } from '../../../raft/index.ts';
+import { type Block, BlockCursor } from './segment.ts';
 
 /** Empty entries and conf changes can be the same in two cluster incarnations, and do not change a restored state. */
 export const isRequest = ({ kind, data }: { kind: EntryKind; data: Uint8Array }): boolean =>

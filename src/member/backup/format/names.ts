@@ -6,7 +6,7 @@
  * therefore have unknown links. Those of a segment follow in encrypted form, and that of a base snapshot is in its
  * manifest.
  */
-import type { LinkCipher } from '../ports.js';
+import type { LinkCipher } from '../ports.ts';
 
 /** A state of the cluster: after the entry `index`, which was applied at `time`. */
 export interface Point {

@@ -1,6 +1,6 @@
 /** Facts about a timeline that are in the names of objects, so that one listing gives them all. */
-import { padded } from './names.js';
-import type { End } from './records.js';
+import { padded } from './names.ts';
+import type { End } from './records.ts';
 
 /** After the entry `index`, the times in the archive go from `from` to `to`. */
 export interface ClockJump {

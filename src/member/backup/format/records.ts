@@ -1,5 +1,5 @@
 /** The objects of an archive that are JSON. Readers ignore fields that they do not know. */
-import type { Position } from './names.js';
+import type { Position } from './names.ts';
 
 export const FORMAT_VERSION = 1;
 

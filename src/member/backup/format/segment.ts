@@ -12,9 +12,9 @@ import {
   ByteWriter,
   encodeUtf8,
   MalformedError,
-} from '../../../base/stdx/index.js';
-import type { Entry, EntryKind } from '../../../raft/index.js';
-import type { Point } from './names.js';
+} from '../../../base/stdx/index.ts';
+import type { Entry, EntryKind } from '../../../raft/index.ts';
+import type { Point } from './names.ts';
 
 /** A step is how much the entry raised the revision, 0 or 1. It is unknown for entries read back after a restart. */
 export const UNKNOWN_STEP = 2;

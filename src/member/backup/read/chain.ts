@@ -1,11 +1,11 @@
 /** Finds the segments that continue a position, and reads them. Merged segments are preferred. */
-import type { Archive } from '../archive.js';
-import { ArchiveDamageError, ColdObjectError } from '../errors.js';
-import { contradicts, linkAt } from '../format/link.js';
-import type { Position, SegmentName } from '../format/names.js';
-import type { Block } from '../format/segment.js';
-import { MERGE_LEVELS } from '../limits.js';
-import { prefetched } from './prefetch.js';
+import type { Archive } from '../archive.ts';
+import { ArchiveDamageError, ColdObjectError } from '../errors.ts';
+import { contradicts, linkAt } from '../format/link.ts';
+import type { Position, SegmentName } from '../format/names.ts';
+import type { Block } from '../format/segment.ts';
+import { MERGE_LEVELS } from '../limits.ts';
+import { prefetched } from './prefetch.ts';
 
 /** Segments of which each continues the one before. They may overlap. */
 export type Chain = readonly SegmentName[];

@@ -1,11 +1,11 @@
 /** The choice of the timeline for a restore. Nothing is chosen because it was written last. */
-import { timeText } from '../../../base/platform/index.js';
-import type { Archive } from '../archive.js';
-import { BackupError } from '../errors.js';
-import { END_TOLERANCE_MS, REFUSED_EXCURSION_MS_MAX, RELEASED_RESPONSE_MS } from '../limits.js';
-import { comesAfter, currentOf, replaces } from './forks.js';
-import { type Summary, spansOf, spanText } from './summary.js';
-import { entryAtTime, isJustAfter, type Located, locateTime, refusalOf } from './times.js';
+import { timeText } from '../../../base/platform/index.ts';
+import type { Archive } from '../archive.ts';
+import { BackupError } from '../errors.ts';
+import { END_TOLERANCE_MS, REFUSED_EXCURSION_MS_MAX, RELEASED_RESPONSE_MS } from '../limits.ts';
+import { comesAfter, currentOf, replaces } from './forks.ts';
+import { type Summary, spansOf, spanText } from './summary.ts';
+import { entryAtTime, isJustAfter, type Located, locateTime, refusalOf } from './times.ts';
 
 export type Target =
   | { readonly kind: 'latest' }

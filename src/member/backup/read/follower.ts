@@ -1,16 +1,16 @@
 /** A standby's replica of the cluster's data. It follows the archive across gaps, and onto the timeline of a restore. */
-import type { Clock, LogSink } from '../../../base/platform/index.js';
-import { type Archive, unlessDamaged } from '../archive.js';
-import { ArchiveDamageError, BackupError } from '../errors.js';
-import type { Head, Timeline } from '../format/records.js';
-import { MERGE_LEVELS, TIME_PRECISION_MS } from '../limits.js';
-import type { Workspace } from '../ports.js';
-import { branchesFrom, listLog, passes } from './chain.js';
-import { forkText, hasHadTime, named } from './choice.js';
-import { comesAfter, currentOf, isForked, replaces, seniorOf } from './forks.js';
-import { applyChain, replayTo } from './replay.js';
-import type { Replica } from './replica.js';
-import { extended, pointText, type Summary, summarizeAll } from './summary.js';
+import type { Clock, LogSink } from '../../../base/platform/index.ts';
+import { type Archive, unlessDamaged } from '../archive.ts';
+import { ArchiveDamageError, BackupError } from '../errors.ts';
+import type { Head, Timeline } from '../format/records.ts';
+import { MERGE_LEVELS, TIME_PRECISION_MS } from '../limits.ts';
+import type { Workspace } from '../ports.ts';
+import { branchesFrom, listLog, passes } from './chain.ts';
+import { forkText, hasHadTime, named } from './choice.ts';
+import { comesAfter, currentOf, isForked, replaces, seniorOf } from './forks.ts';
+import { applyChain, replayTo } from './replay.ts';
+import type { Replica } from './replica.ts';
+import { extended, pointText, type Summary, summarizeAll } from './summary.ts';
 
 /** After this many polls without new entries, a poll reads the head, in which the uploader announces the next segment. */
 const QUIET_POLLS = 10;

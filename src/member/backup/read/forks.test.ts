@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasHadTime } from './choice.js';
-import { seniorOf } from './forks.js';
-import type { Summary } from './summary.js';
+import { hasHadTime } from './choice.ts';
+import { seniorOf } from './forks.ts';
+import type { Summary } from './summary.ts';
 
 const END = { index: 9, time: 0 };
 

@@ -2,10 +2,10 @@
  * Which timelines have ended, and which are current. A timeline has ended if another has taken its place and nothing
  * was written to it afterwards. Two current timelines are a fork. No clock decides this, except for release 0.3.
  */
-import { contradicts } from '../format/link.js';
-import type { End, Timeline } from '../format/records.js';
-import { END_TOLERANCE_MS, OVERLAP_TOLERANCE_MS } from '../limits.js';
-import type { Summary } from './summary.js';
+import { contradicts } from '../format/link.ts';
+import type { End, Timeline } from '../format/records.ts';
+import { END_TOLERANCE_MS, OVERLAP_TOLERANCE_MS } from '../limits.ts';
+import type { Summary } from './summary.ts';
 
 /** True if `later` took the place of `earlier`, which has not been written since. */
 export function replaces(later: Summary, earlier: Summary): boolean {

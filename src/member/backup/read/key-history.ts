@@ -1,15 +1,15 @@
 /** Keys and their changes from the archive, for undo and for the history of a key. */
 
-import { compareSlices, copyOf } from '../../../base/stdx/index.js';
-import { KeyValue, RequestKind } from '../../../rpc/wire/index.js';
-import type { Store } from '../../../store/mvcc/index.js';
-import type { Archive } from '../archive.js';
-import { ColdObjectError } from '../errors.js';
-import type { Chain } from './chain.js';
-import { applyChain, type ReplayParts } from './replay.js';
-import { Replica } from './replica.js';
-import { pointText, runsOf, type Summary } from './summary.js';
-import { entryAtTime, locateTime } from './times.js';
+import { compareSlices, copyOf } from '../../../base/stdx/index.ts';
+import { KeyValue, RequestKind } from '../../../rpc/wire/index.ts';
+import type { Store } from '../../../store/mvcc/index.ts';
+import type { Archive } from '../archive.ts';
+import { ColdObjectError } from '../errors.ts';
+import type { Chain } from './chain.ts';
+import { applyChain, type ReplayParts } from './replay.ts';
+import { Replica } from './replica.ts';
+import { pointText, runsOf, type Summary } from './summary.ts';
+import { entryAtTime, locateTime } from './times.ts';
 
 const PAGE_KEYS = 1024;
 

@@ -1,11 +1,11 @@
 /** Decides which state the initial members of a cluster restore with `--restore-from`. */
-import type { Archive } from '../archive.js';
-import { BackupError } from '../errors.js';
-import { REVISION_STEP } from '../limits.js';
-import { choose, type Target } from './choice.js';
-import { currentOf } from './forks.js';
-import { locate } from './replay.js';
-import { pointText, restoredRevision, type Summary, summarize, summarizeAll } from './summary.js';
+import type { Archive } from '../archive.ts';
+import { BackupError } from '../errors.ts';
+import { REVISION_STEP } from '../limits.ts';
+import { choose, type Target } from './choice.ts';
+import { currentOf } from './forks.ts';
+import { locate } from './replay.ts';
+import { pointText, restoredRevision, type Summary, summarize, summarizeAll } from './summary.ts';
 
 /** Where in an archive a new cluster begins. */
 export interface Origin {

@@ -1,4 +1,4 @@
-import { PREFETCH_OBJECTS } from '../limits.js';
+import { PREFETCH_OBJECTS } from '../limits.ts';
 
 /** Yields each item with its read, in order, while the reads of the next few items are already in progress. */
 export function* prefetched<T, R>(

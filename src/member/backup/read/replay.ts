@@ -1,17 +1,17 @@
 /** Rebuilds the state at a target from the best base snapshot and the log after it. */
-import { timeText } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
-import type { Archive } from '../archive.js';
-import { ArchiveDamageError, BackupError, ColdObjectError } from '../errors.js';
-import type { BaseName, Point } from '../format/names.js';
-import { BlockCursor } from '../format/segment.js';
-import { TIME_PRECISION_MS } from '../limits.js';
-import type { Workspace } from '../ports.js';
-import { type Chain, passes, readChain } from './chain.js';
-import { type ExactTarget, type Target, targetText } from './choice.js';
-import { Replica, type StopRule } from './replica.js';
-import { endOf, pointText, type Run, runsOf, type Summary } from './summary.js';
-import { entryAtTime } from './times.js';
+import { timeText } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
+import type { Archive } from '../archive.ts';
+import { ArchiveDamageError, BackupError, ColdObjectError } from '../errors.ts';
+import type { BaseName, Point } from '../format/names.ts';
+import { BlockCursor } from '../format/segment.ts';
+import { TIME_PRECISION_MS } from '../limits.ts';
+import type { Workspace } from '../ports.ts';
+import { type Chain, passes, readChain } from './chain.ts';
+import { type ExactTarget, type Target, targetText } from './choice.ts';
+import { Replica, type StopRule } from './replica.ts';
+import { endOf, pointText, type Run, runsOf, type Summary } from './summary.ts';
+import { entryAtTime } from './times.ts';
 
 export interface ReplayParts {
   readonly archive: Archive;

@@ -3,10 +3,10 @@
  * state machine.
  */
 
-import { assert, equalBytes, MalformedError } from '../../../base/stdx/index.js';
-import { type Entry, EntryKind } from '../../../raft/index.js';
-import { HeaderEncoder, MemberChange, ReplicatedRequestView } from '../../../rpc/wire/index.js';
-import { BoltFile, CorruptBoltError } from '../../../store/bolt/index.js';
+import { assert, equalBytes, MalformedError } from '../../../base/stdx/index.ts';
+import { type Entry, EntryKind } from '../../../raft/index.ts';
+import { HeaderEncoder, MemberChange, ReplicatedRequestView } from '../../../rpc/wire/index.ts';
+import { BoltFile, CorruptBoltError } from '../../../store/bolt/index.ts';
 import {
   EtcdDataError,
   EtcdEntries,
@@ -15,19 +15,19 @@ import {
   readEtcdDatabase,
   SnapshotError,
   writeAgreement,
-} from '../../../store/formats/index.js';
-import { Cluster } from '../../../store/membership/index.js';
-import { type Backend, CorruptStoreError, Store } from '../../../store/mvcc/index.js';
-import { Persisted, StateMachine } from '../../../store/state-machine/index.js';
-import type { Archive } from '../archive.js';
-import { ArchiveDamageError } from '../errors.js';
-import { contradicts, linkAt } from '../format/link.js';
-import { type BaseName, type Point, partName, type SegmentName } from '../format/names.js';
-import type { BaseManifest, RecordedHash, Timeline } from '../format/records.js';
-import { type ApplyRules, type Block, BlockCursor } from '../format/segment.js';
-import { REPLAY_FLUSH_BYTES, REPLAY_FLUSH_RECORDS } from '../limits.js';
-import type { ScratchBackend, ScratchFile, Workspace } from '../ports.js';
-import { prefetched } from './prefetch.js';
+} from '../../../store/formats/index.ts';
+import { Cluster } from '../../../store/membership/index.ts';
+import { type Backend, CorruptStoreError, Store } from '../../../store/mvcc/index.ts';
+import { Persisted, StateMachine } from '../../../store/state-machine/index.ts';
+import type { Archive } from '../archive.ts';
+import { ArchiveDamageError } from '../errors.ts';
+import { contradicts, linkAt } from '../format/link.ts';
+import { type BaseName, type Point, partName, type SegmentName } from '../format/names.ts';
+import type { BaseManifest, RecordedHash, Timeline } from '../format/records.ts';
+import { type ApplyRules, type Block, BlockCursor } from '../format/segment.ts';
+import { REPLAY_FLUSH_BYTES, REPLAY_FLUSH_RECORDS } from '../limits.ts';
+import type { ScratchBackend, ScratchFile, Workspace } from '../ports.ts';
+import { prefetched } from './prefetch.ts';
 
 const SHA256_BYTES = 32;
 const RECORDS_PER_STEP = 8192;

@@ -1,6 +1,6 @@
-import type { Archive } from '../archive.js';
-import { parseSegment, segmentFolder, segmentPrefix } from '../format/names.js';
-import { MERGE_LEVELS } from '../limits.js';
+import type { Archive } from '../archive.ts';
+import { parseSegment, segmentFolder, segmentPrefix } from '../format/names.ts';
+import { MERGE_LEVELS } from '../limits.ts';
 
 /** Resolves with about the stored size of a timeline. Merged segments give the size of those below them. */
 export async function sizeOf({ store }: Archive, timeline: string): Promise<number> {

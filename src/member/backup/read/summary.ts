@@ -1,9 +1,9 @@
 /** What each timeline covers, from listings alone. */
-import { timeText } from '../../../base/platform/index.js';
-import { type Archive, collect, orCold, unlessDamaged } from '../archive.js';
-import { BackupError, ColdObjectError } from '../errors.js';
-import { contradicts } from '../format/link.js';
-import { type BaseName, headName, type Point, type Position, TIMELINES } from '../format/names.js';
+import { timeText } from '../../../base/platform/index.ts';
+import { type Archive, collect, orCold, unlessDamaged } from '../archive.ts';
+import { BackupError, ColdObjectError } from '../errors.ts';
+import { contradicts } from '../format/link.ts';
+import { type BaseName, headName, type Point, type Position, TIMELINES } from '../format/names.ts';
 import {
   type ClockJump,
   notesFolder,
@@ -11,10 +11,10 @@ import {
   parseSuccession,
   type Succession,
   successionName,
-} from '../format/notes.js';
-import type { End, Head, Timeline } from '../format/records.js';
-import { BRANCH_MS_MAX, REVISION_STEP, TIME_PRECISION_MS } from '../limits.js';
-import { branchesFrom, type Chain, listLog, passes } from './chain.js';
+} from '../format/notes.ts';
+import type { End, Head, Timeline } from '../format/records.ts';
+import { BRANCH_MS_MAX, REVISION_STEP, TIME_PRECISION_MS } from '../limits.ts';
+import { branchesFrom, type Chain, listLog, passes } from './chain.ts';
 
 /** Every state from `first` to `last` can be restored. */
 export interface Span {

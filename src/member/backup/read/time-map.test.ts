@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ClockJump } from '../format/notes.js';
-import { openJumps, type Period, periodsOf, placeOf, type Stamped, setBackMs } from './time-map.js';
+import type { ClockJump } from '../format/notes.ts';
+import { openJumps, type Period, periodsOf, placeOf, type Stamped, setBackMs } from './time-map.ts';
 
 /**
  * `a10` is an entry that the member a stamped at 10 s. `step:10:50` and `pause:10:50` are notes about the entry before, by

@@ -2,14 +2,14 @@
  * Finds the place in a timeline at which it was a given time. The times in an archive are not in order if a clock has
  * stepped, so the log is cut into periods in which they are. Decision 15 has the rules.
  */
-import type { SegmentName } from '../format/names.js';
-import type { ClockJump } from '../format/notes.js';
+import type { SegmentName } from '../format/names.ts';
+import type { ClockJump } from '../format/notes.ts';
 import {
   PAUSE_MS_MIN,
   REFUSED_EXCURSION_MS_MAX,
   TIME_PRECISION_MS,
   UNNOTED_PAUSE_MS_MIN,
-} from '../limits.js';
+} from '../limits.ts';
 
 /** A segment, or the base snapshot with which a run begins. */
 export type Stamped = Pick<SegmentName, 'firstIndex' | 'index' | 'firstTime' | 'time' | 'link' | 'writer'>;

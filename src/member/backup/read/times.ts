@@ -1,11 +1,11 @@
 /** Turns a time into a log index. */
-import { durationText, timeText } from '../../../base/platform/index.js';
-import type { Archive } from '../archive.js';
-import { BackupError } from '../errors.js';
-import { BlockCursor } from '../format/segment.js';
-import { END_TOLERANCE_MS, TIME_PRECISION_MS } from '../limits.js';
-import { readChain } from './chain.js';
-import { endOf, type Run, runsOf, type Summary } from './summary.js';
+import { durationText, timeText } from '../../../base/platform/index.ts';
+import type { Archive } from '../archive.ts';
+import { BackupError } from '../errors.ts';
+import { BlockCursor } from '../format/segment.ts';
+import { END_TOLERANCE_MS, TIME_PRECISION_MS } from '../limits.ts';
+import { readChain } from './chain.ts';
+import { endOf, type Run, runsOf, type Summary } from './summary.ts';
 import {
   openJumps,
   type Period,
@@ -14,7 +14,7 @@ import {
   type Stamped,
   setBackMs,
   type TimePlace,
-} from './time-map.js';
+} from './time-map.ts';
 
 export interface Located {
   readonly time: number;

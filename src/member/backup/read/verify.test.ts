@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { SegmentName } from '../format/names.js';
-import { noteListed } from './verify.js';
+import type { SegmentName } from '../format/names.ts';
+import { noteListed } from './verify.ts';
 
 /** Returns the missing ranges of a listing, such as `1-7 18-18`. */
 function missingIn(listing: string): string {

@@ -2,8 +2,8 @@
  * Proves that a timeline can be restored. It loads every base snapshot, replays the log up to the next one, and
  * compares the states with the hashes that the cluster recorded.
  */
-import { type Archive, orCold, unlessDamaged } from '../archive.js';
-import { ArchiveDamageError, ColdObjectError } from '../errors.js';
+import { type Archive, orCold, unlessDamaged } from '../archive.ts';
+import { ArchiveDamageError, ColdObjectError } from '../errors.ts';
 import {
   type BaseName,
   type Gap,
@@ -12,15 +12,15 @@ import {
   parseHash,
   type SegmentName,
   TIMELINES,
-} from '../format/names.js';
-import type { RecordedHash } from '../format/records.js';
-import type { Block } from '../format/segment.js';
-import { HASHES_PER_BASE, MERGE_LEVELS } from '../limits.js';
-import { type Chain, readChain } from './chain.js';
-import { prefetched } from './prefetch.js';
-import type { ReplayParts } from './replay.js';
-import { Replica, type ShelvedReplica } from './replica.js';
-import { pointText, runsOf, type Span, type Summary } from './summary.js';
+} from '../format/names.ts';
+import type { RecordedHash } from '../format/records.ts';
+import type { Block } from '../format/segment.ts';
+import { HASHES_PER_BASE, MERGE_LEVELS } from '../limits.ts';
+import { type Chain, readChain } from './chain.ts';
+import { prefetched } from './prefetch.ts';
+import type { ReplayParts } from './replay.ts';
+import { Replica, type ShelvedReplica } from './replica.ts';
+import { pointText, runsOf, type Span, type Summary } from './summary.ts';
 
 /** A listing is checked in batches of this many objects. */
 const BATCH_OBJECTS = 1000;

@@ -1,13 +1,13 @@
 /** Polls the archive and the leader, and holds the member's state. `next-action.ts` decides what it does. */
-import { assert, must, unreachable } from '../../../base/stdx/index.js';
-import { BackupError } from '../errors.js';
-import { contradicts } from '../format/link.js';
-import type { SegmentName } from '../format/names.js';
-import { type Attachment, attach } from './attach.js';
-import type { ForkMonitor } from './fork-monitor.js';
-import { hasForeign } from './judge.js';
-import type { Pin } from './local-state.js';
-import { createTimeline, type TimelineParts } from './new-timeline.js';
+import { assert, must, unreachable } from '../../../base/stdx/index.ts';
+import { BackupError } from '../errors.ts';
+import { contradicts } from '../format/link.ts';
+import type { SegmentName } from '../format/names.ts';
+import { type Attachment, attach } from './attach.ts';
+import type { ForkMonitor } from './fork-monitor.ts';
+import { hasForeign } from './judge.ts';
+import type { Pin } from './local-state.ts';
+import { createTimeline, type TimelineParts } from './new-timeline.ts';
 import {
   mayDelete,
   nextPollAction,
@@ -18,11 +18,11 @@ import {
   type WhileSearching,
   type WithTimeline,
   type WriteAction,
-} from './next-action.js';
-import type { SegmentWriter } from './segment-writer.js';
-import type { BackupSettings, BackupStatus, Timings } from './settings.js';
-import type { Tail, UploadReport } from './tail.js';
-import type { Tasks } from './tasks.js';
+} from './next-action.ts';
+import type { SegmentWriter } from './segment-writer.ts';
+import type { BackupSettings, BackupStatus, Timings } from './settings.ts';
+import type { Tail, UploadReport } from './tail.ts';
+import type { Tasks } from './tasks.ts';
 
 const UNLISTED = 'the archive does not list the timeline that was just created';
 

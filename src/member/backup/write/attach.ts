@@ -3,17 +3,17 @@
  * flags, or from a copy of a member's disk, has the same ID. A member therefore continues a timeline only if it has
  * applied the timeline's last request itself.
  */
-import { BackupError, ColdObjectError } from '../errors.js';
-import { TIMELINES } from '../format/names.js';
-import { successionName } from '../format/notes.js';
-import type { Parent, Timeline } from '../format/records.js';
-import { CANDIDATE_TIMELINES_MAX, REVISION_STEP } from '../limits.js';
-import { currentOf } from '../read/forks.js';
-import { restoredRevision, summarize } from '../read/summary.js';
-import { judge, rivalIn, type Verdict } from './judge.js';
-import type { Pin } from './local-state.js';
-import type { Beginning, TimelineParts } from './new-timeline.js';
-import { Tail } from './tail.js';
+import { BackupError, ColdObjectError } from '../errors.ts';
+import { TIMELINES } from '../format/names.ts';
+import { successionName } from '../format/notes.ts';
+import type { Parent, Timeline } from '../format/records.ts';
+import { CANDIDATE_TIMELINES_MAX, REVISION_STEP } from '../limits.ts';
+import { currentOf } from '../read/forks.ts';
+import { restoredRevision, summarize } from '../read/summary.ts';
+import { judge, rivalIn, type Verdict } from './judge.ts';
+import type { Pin } from './local-state.ts';
+import type { Beginning, TimelineParts } from './new-timeline.ts';
+import { Tail } from './tail.ts';
 
 /** What the process has learned before. */
 export interface Clues {

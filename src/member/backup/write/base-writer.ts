@@ -1,13 +1,13 @@
 /** Uploads a view as the parts of a base snapshot, which together are an etcd snapshot file. It needs no local disk space. */
 
-import { ByteWriter } from '../../../base/stdx/index.js';
-import { SnapshotFileWriter } from '../../../store/formats/index.js';
-import type { BackendSnapshot } from '../../../store/mvcc/index.js';
-import type { Archive } from '../archive.js';
-import { partName } from '../format/names.js';
-import type { BaseManifest } from '../format/records.js';
-import { PART_BYTES, SLICE_BYTES, SLICE_RECORDS } from '../limits.js';
-import type { Source } from './source.js';
+import { ByteWriter } from '../../../base/stdx/index.ts';
+import { SnapshotFileWriter } from '../../../store/formats/index.ts';
+import type { BackendSnapshot } from '../../../store/mvcc/index.ts';
+import type { Archive } from '../archive.ts';
+import { partName } from '../format/names.ts';
+import type { BaseManifest } from '../format/records.ts';
+import { PART_BYTES, SLICE_BYTES, SLICE_RECORDS } from '../limits.ts';
+import type { Source } from './source.ts';
 
 /** The caller closes `records`, and writes the manifest. */
 export async function writeParts(

@@ -1,8 +1,8 @@
 /** Reads the wall clock, and notices its steps by comparing it with the monotonic clock. */
-import type { Clock } from '../../../base/platform/index.js';
-import type { Point } from '../format/names.js';
-import type { ClockJump } from '../format/notes.js';
-import { PAUSE_MS_MIN, STEPS_MAX, TIME_PRECISION_MS } from '../limits.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import type { Point } from '../format/names.ts';
+import type { ClockJump } from '../format/notes.ts';
+import { PAUSE_MS_MIN, STEPS_MAX, TIME_PRECISION_MS } from '../limits.ts';
 
 export type Jump = Omit<ClockJump, 'writer'>;
 

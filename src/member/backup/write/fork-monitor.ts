@@ -1,9 +1,9 @@
 /** Finds out whether the archive has a fork, with few requests while the other timelines do not change. */
-import type { LogSink } from '../../../base/platform/index.js';
-import { type Archive, unlessDamaged } from '../archive.js';
-import { currentOf } from '../read/forks.js';
-import { summarize } from '../read/summary.js';
-import type { BackupStatus } from './settings.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { type Archive, unlessDamaged } from '../archive.ts';
+import { currentOf } from '../read/forks.ts';
+import { summarize } from '../read/summary.ts';
+import type { BackupStatus } from './settings.ts';
 
 export class ForkMonitor {
   readonly #archive: Archive;

@@ -1,11 +1,11 @@
 /** Compares what an archive has with the member's own log. */
-import { type Archive, unlessDamaged } from '../archive.js';
-import { BackupError } from '../errors.js';
-import { cursorAt, fingerprintAt } from '../format/fingerprint.js';
-import { contradicts, linkAt } from '../format/link.js';
-import type { Position, SegmentName } from '../format/names.js';
-import type { Source } from './source.js';
-import { RECENT_SEGMENTS, type Tail } from './tail.js';
+import { type Archive, unlessDamaged } from '../archive.ts';
+import { BackupError } from '../errors.ts';
+import { cursorAt, fingerprintAt } from '../format/fingerprint.ts';
+import { contradicts, linkAt } from '../format/link.ts';
+import type { Position, SegmentName } from '../format/names.ts';
+import type { Source } from './source.ts';
+import { RECENT_SEGMENTS, type Tail } from './tail.ts';
 
 export type Verdict = 'same' | 'different' | 'unknown';
 

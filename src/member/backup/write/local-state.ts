@@ -1,8 +1,8 @@
 /** What a member remembers about its backup, in a file next to its data. Losing it costs at most a new timeline. */
-import type { Position } from '../format/names.js';
-import type { Parent } from '../format/records.js';
-import type { Jump } from './clock-monitor.js';
-import type { Mark } from './recorder.js';
+import type { Position } from '../format/names.ts';
+import type { Parent } from '../format/records.ts';
+import type { Jump } from './clock-monitor.ts';
+import type { Mark } from './recorder.ts';
 
 export interface Lineage {
   /** The timeline that the member has found to belong to its own cluster incarnation. */

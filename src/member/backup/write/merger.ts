@@ -1,15 +1,15 @@
 /** Copies runs of small segments into larger ones, so that a restore needs few requests. It deletes nothing. */
-import { type Archive, unlessDamaged } from '../archive.js';
-import { contradicts, linkAt } from '../format/link.js';
+import { type Archive, unlessDamaged } from '../archive.ts';
+import { contradicts, linkAt } from '../format/link.ts';
 import {
   parseSegment,
   type SegmentName,
   segmentFolder,
   segmentName,
   segmentPrefix,
-} from '../format/names.js';
-import type { ClockJump } from '../format/notes.js';
-import { type Block, encodeSegment, entriesAfter } from '../format/segment.js';
+} from '../format/names.ts';
+import type { ClockJump } from '../format/notes.ts';
+import { type Block, encodeSegment, entriesAfter } from '../format/segment.ts';
 import {
   MERGE_LEVELS,
   MERGED_SEGMENTS,
@@ -17,9 +17,9 @@ import {
   SEGMENT_BYTES,
   TIME_PRECISION_MS,
   UNNOTED_PAUSE_MS_MIN,
-} from '../limits.js';
-import { branchesFrom, type Chain } from '../read/chain.js';
-import type { Tail } from './tail.js';
+} from '../limits.ts';
+import { branchesFrom, type Chain } from '../read/chain.ts';
+import type { Tail } from './tail.ts';
 
 /** Segments of two members can overlap, so a run may need more than {@link MERGED_SEGMENTS} names. */
 const LISTED_SEGMENTS = 2 * MERGED_SEGMENTS;

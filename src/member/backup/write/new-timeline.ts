@@ -1,12 +1,12 @@
 /** Begins a timeline. Its record says whose place it takes, and how far those timelines had been written. */
-import { type LogSink, type Random, timeText } from '../../../base/platform/index.js';
-import { lastFingerprint } from '../format/fingerprint.js';
-import { TIMELINES } from '../format/names.js';
-import { type End, FORMAT_VERSION, type Parent, type Timeline } from '../format/records.js';
-import { currentOf, replaces } from '../read/forks.js';
-import { summarize } from '../read/summary.js';
-import type { JudgeParts, Rival } from './judge.js';
-import type { LocalState } from './local-state.js';
+import { type LogSink, type Random, timeText } from '../../../base/platform/index.ts';
+import { lastFingerprint } from '../format/fingerprint.ts';
+import { TIMELINES } from '../format/names.ts';
+import { type End, FORMAT_VERSION, type Parent, type Timeline } from '../format/records.ts';
+import { currentOf, replaces } from '../read/forks.ts';
+import { summarize } from '../read/summary.ts';
+import type { JudgeParts, Rival } from './judge.ts';
+import type { LocalState } from './local-state.ts';
 
 export interface TimelineParts extends JudgeParts {
   readonly local: LocalState;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { UNLISTED_BYTES_MAX } from '../limits.js';
+import { UNLISTED_BYTES_MAX } from '../limits.ts';
 import {
   type BeforeWrite,
   mayDelete,
@@ -12,8 +12,8 @@ import {
   type WhileSearching,
   type WithTimeline,
   type WriteAction,
-} from './next-action.js';
-import { timingsOf } from './settings.js';
+} from './next-action.ts';
+import { timingsOf } from './settings.ts';
 
 /** The defaults: a poll after 10 s, a heartbeat after 60 s, a takeover after 3 s, and 10 s of grace. */
 const timings = timingsOf({ intervalMs: 1000, baseIntervalMs: 1e7, retentionMs: 0, verifyIntervalMs: 0 });

@@ -9,8 +9,8 @@
  * It is `searching` again if timelines are added or deleted, or if another cluster incarnation has written to its own.
  * Two uploaders at once waste requests but do no harm, so the choice needs no lock.
  */
-import { UNLISTED_BYTES_MAX } from '../limits.js';
-import type { Timings } from './settings.js';
+import { UNLISTED_BYTES_MAX } from '../limits.ts';
+import type { Timings } from './settings.ts';
 
 /** Members beyond this rank take over at the same time, and all but one then step back. */
 const RANKS = 4;

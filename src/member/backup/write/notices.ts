@@ -1,10 +1,10 @@
 /** Reports what endangers a backup without making it fail: a wrong clock, a lost timeline and a versioned bucket. */
-import { durationText, type LogSink } from '../../../base/platform/index.js';
-import type { Archive } from '../archive.js';
-import { CLOCK_OFFSET_MS_MAX, LOSS_REPORT_MS_MAX, STEP_REPORT_MS } from '../limits.js';
-import type { BackupSettings, BackupStatus } from './settings.js';
-import type { Source } from './source.js';
-import type { Tail } from './tail.js';
+import { durationText, type LogSink } from '../../../base/platform/index.ts';
+import type { Archive } from '../archive.ts';
+import { CLOCK_OFFSET_MS_MAX, LOSS_REPORT_MS_MAX, STEP_REPORT_MS } from '../limits.ts';
+import type { BackupSettings, BackupStatus } from './settings.ts';
+import type { Source } from './source.ts';
+import type { Tail } from './tail.ts';
 
 export interface NoticeParts {
   readonly archive: Archive;

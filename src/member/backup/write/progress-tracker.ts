@@ -1,11 +1,11 @@
 /** Tracks how much of a member's log is safe in the archive, and saves what the member needs after a restart. */
-import type { Point } from '../format/names.js';
-import { extended } from '../read/summary.js';
-import type { LocalState, Pin, Progress } from './local-state.js';
-import type { SegmentWriter } from './segment-writer.js';
-import type { BackupStatus } from './settings.js';
-import type { Source } from './source.js';
-import type { Tail } from './tail.js';
+import type { Point } from '../format/names.ts';
+import { extended } from '../read/summary.ts';
+import type { LocalState, Pin, Progress } from './local-state.ts';
+import type { SegmentWriter } from './segment-writer.ts';
+import type { BackupStatus } from './settings.ts';
+import type { Source } from './source.ts';
+import type { Tail } from './tail.ts';
 
 interface TrackerParts {
   readonly source: Source;

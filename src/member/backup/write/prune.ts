@@ -1,11 +1,11 @@
 /** Deletes or ends a whole timeline, which only a person can ask for. */
-import type { Archive } from '../archive.js';
-import { BackupError } from '../errors.js';
-import { headName, TIMELINES } from '../format/names.js';
-import { successionName } from '../format/notes.js';
-import { comesAfter, currentOf, replaces } from '../read/forks.js';
-import { prefetched } from '../read/prefetch.js';
-import type { Summary } from '../read/summary.js';
+import type { Archive } from '../archive.ts';
+import { BackupError } from '../errors.ts';
+import { headName, TIMELINES } from '../format/names.ts';
+import { successionName } from '../format/notes.ts';
+import { comesAfter, currentOf, replaces } from '../read/forks.ts';
+import { prefetched } from '../read/prefetch.ts';
+import type { Summary } from '../read/summary.ts';
 
 const BATCH_OBJECTS = 1000;
 

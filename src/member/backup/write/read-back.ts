@@ -1,9 +1,9 @@
 /** Tries what a restore will need, so that a fault of the bucket or of its permissions does not wait until then. */
-import { type Archive, collect, orCold, unlessDamaged } from '../archive.js';
-import { ArchiveDamageError, BackupError, ColdObjectError } from '../errors.js';
-import { type BaseName, partName, type SegmentName, segmentFolder, segmentPrefix } from '../format/names.js';
-import type { BaseManifest } from '../format/records.js';
-import type { Tail } from './tail.js';
+import { type Archive, collect, orCold, unlessDamaged } from '../archive.ts';
+import { ArchiveDamageError, BackupError, ColdObjectError } from '../errors.ts';
+import { type BaseName, partName, type SegmentName, segmentFolder, segmentPrefix } from '../format/names.ts';
+import type { BaseManifest } from '../format/records.ts';
+import type { Tail } from './tail.ts';
 
 /** The listing asks for one name at a time, so that it has several pages. */
 const PAGES = 3;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import type { Entry } from '../../../raft/index.js';
-import { type Block, BlockCursor, decodeSegment, encodeSegment } from '../format/segment.js';
-import { Recorder } from './recorder.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import type { Entry } from '../../../raft/index.ts';
+import { type Block, BlockCursor, decodeSegment, encodeSegment } from '../format/segment.ts';
+import { Recorder } from './recorder.ts';
 
 const entryAt = (index: number, bytes = 4): Entry => ({
   index,

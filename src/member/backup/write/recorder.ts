@@ -2,15 +2,15 @@
  * Keeps the entries that a member has applied, with their times, until the archive has them. Every member records, so
  * that any of them can take over the upload.
  */
-import type { Clock } from '../../../base/platform/index.js';
-import { assert, ByteQueue } from '../../../base/stdx/index.js';
-import type { Entry } from '../../../raft/index.js';
-import { cursorAt } from '../format/fingerprint.js';
-import { isRequest, linkAt, linkOf } from '../format/link.js';
-import type { Point } from '../format/names.js';
-import { type Block, BodyWriter, UNKNOWN_STEP } from '../format/segment.js';
-import { BLOCK_BYTES, BLOCK_OVERHEAD_BYTES, MARKS_MAX } from '../limits.js';
-import { ClockMonitor, type Jump } from './clock-monitor.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { assert, ByteQueue } from '../../../base/stdx/index.ts';
+import type { Entry } from '../../../raft/index.ts';
+import { cursorAt } from '../format/fingerprint.ts';
+import { isRequest, linkAt, linkOf } from '../format/link.ts';
+import type { Point } from '../format/names.ts';
+import { type Block, BodyWriter, UNKNOWN_STEP } from '../format/segment.ts';
+import { BLOCK_BYTES, BLOCK_OVERHEAD_BYTES, MARKS_MAX } from '../limits.ts';
+import { ClockMonitor, type Jump } from './clock-monitor.ts';
 
 /** The position and times of a block. Marks survive a restart, while the entries are read back from the log. */
 export interface Mark extends Omit<Block, 'rules' | 'body'> {

@@ -2,16 +2,16 @@
  * Decides whether the archive can be restored, as far as this member can tell. A read that fails in any task is a fault,
  * and only a check that reads everything back clears it: most rounds of uploads read nothing, so their success proves nothing.
  */
-import type { LogSink } from '../../../base/platform/index.js';
-import type { Archive } from '../archive.js';
-import { ArchiveDamageError, BackupError, ColdObjectError, type RestoreFault } from '../errors.js';
-import { type BaseName, parseSegment, type SegmentName } from '../format/names.js';
-import { CHECK_INTERVAL_MS, CHECK_RETRY_MS_MAX, COLD_BASE_PAUSE_MS, OUTAGE_MS_MAX } from '../limits.js';
-import { readBack, readBackLatest } from './read-back.js';
-import type { SegmentWriter } from './segment-writer.js';
-import type { BackupStatus, Timings } from './settings.js';
-import type { Source } from './source.js';
-import type { Tail } from './tail.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import type { Archive } from '../archive.ts';
+import { ArchiveDamageError, BackupError, ColdObjectError, type RestoreFault } from '../errors.ts';
+import { type BaseName, parseSegment, type SegmentName } from '../format/names.ts';
+import { CHECK_INTERVAL_MS, CHECK_RETRY_MS_MAX, COLD_BASE_PAUSE_MS, OUTAGE_MS_MAX } from '../limits.ts';
+import { readBack, readBackLatest } from './read-back.ts';
+import type { SegmentWriter } from './segment-writer.ts';
+import type { BackupStatus, Timings } from './settings.ts';
+import type { Source } from './source.ts';
+import type { Tail } from './tail.ts';
 
 const CHECK = 'check';
 const NO_RESPONSE: RestoreFault = { cause: 'unavailable', detail: 'no response' };

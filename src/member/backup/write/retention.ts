@@ -2,18 +2,18 @@
  * Deletes from a member's own timeline what no restore within the retention period needs. An interrupted run leaves a
  * valid archive.
  */
-import { assert } from '../../../base/stdx/index.js';
-import { type Archive, collect } from '../archive.js';
-import { contradicts } from '../format/link.js';
+import { assert } from '../../../base/stdx/index.ts';
+import { type Archive, collect } from '../archive.ts';
+import { contradicts } from '../format/link.ts';
 import {
   type BaseName,
   baseOfPart,
   parseHash,
   parseWriteOnceHead,
   writeOnceHeadName,
-} from '../format/names.js';
-import { MERGE_LEVELS, ORPHAN_AGE_MS } from '../limits.js';
-import type { BackupSettings } from './settings.js';
+} from '../format/names.ts';
+import { MERGE_LEVELS, ORPHAN_AGE_MS } from '../limits.ts';
+import type { BackupSettings } from './settings.ts';
 
 /** A reading of the wall clock, and of the timeline's age. */
 export type Moment = Pick<BaseName, 'time' | 'ageMs'>;

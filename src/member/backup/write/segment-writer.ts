@@ -1,7 +1,7 @@
 /** Writes a member's entries to its timeline, with the notes about its clock and the heads that belong to them. */
-import { assert, giveBlockBack, takeBlockFor } from '../../../base/stdx/index.js';
-import type { Archive } from '../archive.js';
-import { RefusedError } from '../errors.js';
+import { assert, giveBlockBack, takeBlockFor } from '../../../base/stdx/index.ts';
+import type { Archive } from '../archive.ts';
+import { RefusedError } from '../errors.ts';
 import {
   gapName,
   headName,
@@ -11,15 +11,15 @@ import {
   segmentName,
   writeOnceFlagName,
   writeOnceHeadName,
-} from '../format/names.js';
-import { jumpName } from '../format/notes.js';
-import type { Head } from '../format/records.js';
-import { type Block, encodeSegment, entriesAfter, firstTimeOf } from '../format/segment.js';
-import { ANNOUNCED_PAUSE_MS_MIN, PAUSE_MS_MIN, SEGMENT_BYTES, TIME_PRECISION_MS } from '../limits.js';
-import { isPause, type Jump } from './clock-monitor.js';
-import type { BackupStatus, Timings } from './settings.js';
-import type { Source } from './source.js';
-import type { Tail } from './tail.js';
+} from '../format/names.ts';
+import { jumpName } from '../format/notes.ts';
+import type { Head } from '../format/records.ts';
+import { type Block, encodeSegment, entriesAfter, firstTimeOf } from '../format/segment.ts';
+import { ANNOUNCED_PAUSE_MS_MIN, PAUSE_MS_MIN, SEGMENT_BYTES, TIME_PRECISION_MS } from '../limits.ts';
+import { isPause, type Jump } from './clock-monitor.ts';
+import type { BackupStatus, Timings } from './settings.ts';
+import type { Source } from './source.ts';
+import type { Tail } from './tail.ts';
 
 export interface SegmentWriterParts {
   readonly archive: Archive;

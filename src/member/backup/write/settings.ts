@@ -1,6 +1,6 @@
 /** The settings of a backup, the timings that follow from them, and what it reports. */
-import type { RestoreFault } from '../errors.js';
-import type { Verification } from '../format/records.js';
+import type { RestoreFault } from '../errors.ts';
+import type { Verification } from '../format/records.ts';
 
 export interface BackupSettings {
   /** How often new entries are uploaded. */

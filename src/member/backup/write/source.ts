@@ -1,17 +1,17 @@
 /** Reads what a backup needs from a running member, in slices between its requests. */
 
-import type { Clock } from '../../../base/platform/index.js';
-import { attempt, whenLoaded } from '../../../base/stdx/index.js';
-import type { BackendSnapshot } from '../../../store/mvcc/index.js';
-import { readStatePoint } from '../../../store/state-machine/index.js';
-import { BackgroundWork, leaseTtlMin, type Member } from '../../server/index.js';
-import { BackupError } from '../errors.js';
-import type { Point, Position } from '../format/names.js';
-import type { RecordedHash } from '../format/records.js';
-import type { ApplyRules } from '../format/segment.js';
-import { BUFFER_BYTES_MAX, SLICE_RECORDS } from '../limits.js';
-import type { Progress } from './local-state.js';
-import { Recorder } from './recorder.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { attempt, whenLoaded } from '../../../base/stdx/index.ts';
+import type { BackendSnapshot } from '../../../store/mvcc/index.ts';
+import { readStatePoint } from '../../../store/state-machine/index.ts';
+import { BackgroundWork, leaseTtlMin, type Member } from '../../server/index.ts';
+import { BackupError } from '../errors.ts';
+import type { Point, Position } from '../format/names.ts';
+import type { RecordedHash } from '../format/records.ts';
+import type { ApplyRules } from '../format/segment.ts';
+import { BUFFER_BYTES_MAX, SLICE_RECORDS } from '../limits.ts';
+import type { Progress } from './local-state.ts';
+import { Recorder } from './recorder.ts';
 
 const COMMIT_POLL_MS = 5;
 

@@ -1,8 +1,8 @@
 /** What a member knows about the end of its timeline. The monitor enters what it reads, and the writers what they write. */
-import { type Archive, unlessDamaged } from '../archive.js';
-import type { BaseName, Point, Position, SegmentName } from '../format/names.js';
-import type { End, Head, Timeline } from '../format/records.js';
-import { branchesFrom, type Chain, chainsFrom, listLog } from '../read/chain.js';
+import { type Archive, unlessDamaged } from '../archive.ts';
+import type { BaseName, Point, Position, SegmentName } from '../format/names.ts';
+import type { End, Head, Timeline } from '../format/records.ts';
+import { branchesFrom, type Chain, chainsFrom, listLog } from '../read/chain.ts';
 
 /** A segment of release 0.3 that has only no-ops identifies no cluster incarnation, so a few are kept. */
 export const RECENT_SEGMENTS = 4;

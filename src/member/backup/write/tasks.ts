@@ -1,18 +1,18 @@
 /** The uploader's work other than uploading the log. One task of each kind runs at a time. */
-import { bytesText, durationText, type LogSink } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
-import type { Archive } from '../archive.js';
-import { BackupError, RefusedError } from '../errors.js';
-import { baseName, hashName } from '../format/names.js';
-import { EARLY_BASE_PAUSE_MS, HASHES_PER_BASE, LOG_BYTES_PER_BASE } from '../limits.js';
-import { removeParts, writeParts } from './base-writer.js';
-import { Merger } from './merger.js';
-import type { RestoreCheck } from './restore-check.js';
-import { expire } from './retention.js';
-import type { SegmentWriter } from './segment-writer.js';
-import type { BackupSettings, BackupStatus, Skipped, Timings } from './settings.js';
-import type { Source, StateView } from './source.js';
-import type { Tail } from './tail.js';
+import { bytesText, durationText, type LogSink } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
+import type { Archive } from '../archive.ts';
+import { BackupError, RefusedError } from '../errors.ts';
+import { baseName, hashName } from '../format/names.ts';
+import { EARLY_BASE_PAUSE_MS, HASHES_PER_BASE, LOG_BYTES_PER_BASE } from '../limits.ts';
+import { removeParts, writeParts } from './base-writer.ts';
+import { Merger } from './merger.ts';
+import type { RestoreCheck } from './restore-check.ts';
+import { expire } from './retention.ts';
+import type { SegmentWriter } from './segment-writer.ts';
+import type { BackupSettings, BackupStatus, Skipped, Timings } from './settings.ts';
+import type { Source, StateView } from './source.ts';
+import type { Tail } from './tail.ts';
 
 /** A hash reads the whole store, so the pause after it is this many times its duration. */
 const HASH_PAUSE_FACTOR = 100;

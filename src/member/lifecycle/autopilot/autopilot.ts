@@ -4,17 +4,17 @@
  * list it.
  */
 
-import type { LogSink } from '../../../base/platform/index.js';
-import { areSameUrls, includesUrl } from '../../../base/stdx/index.js';
-import { AlarmType, type Refusal } from '../../../rpc/wire/index.js';
-import type { Member as ClusterMember, Sha1 } from '../../../store/membership/index.js';
-import type { AutomaticActions, Member, MemberIncarnation } from '../../server/index.js';
-import { Backoff } from '../backoff.js';
-import { RECOVERY_PAUSE_MS_MAX, WAIT_LOG_MS } from '../limits.js';
-import { ROOM_SHARE } from '../space/limits.js';
-import type { CancellableWait } from '../start/cancellable-wait.js';
-import type { OwnReport } from '../start/member-report.js';
-import { runningIn } from '../start/never-ran.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { areSameUrls, includesUrl } from '../../../base/stdx/index.ts';
+import { AlarmType, type Refusal } from '../../../rpc/wire/index.ts';
+import type { Member as ClusterMember, Sha1 } from '../../../store/membership/index.ts';
+import type { AutomaticActions, Member, MemberIncarnation } from '../../server/index.ts';
+import { Backoff } from '../backoff.ts';
+import { RECOVERY_PAUSE_MS_MAX, WAIT_LOG_MS } from '../limits.ts';
+import { ROOM_SHARE } from '../space/limits.ts';
+import type { CancellableWait } from '../start/cancellable-wait.ts';
+import type { OwnReport } from '../start/member-report.ts';
+import { runningIn } from '../start/never-ran.ts';
 import {
   isRunning,
   type PeerPoller,
@@ -22,19 +22,19 @@ import {
   responseAt,
   responseOf,
   withoutForeign,
-} from '../start/peer-poller.js';
-import { lackOfConsent } from './consent.js';
-import { Durations } from './durations.js';
-import { isSilent } from './evidence.js';
-import type { Intention } from './intention.js';
+} from '../start/peer-poller.ts';
+import { lackOfConsent } from './consent.ts';
+import { Durations } from './durations.ts';
+import { isSilent } from './evidence.ts';
+import type { Intention } from './intention.ts';
 import {
   CHANGE_PAUSE_ELECTIONS_MAX,
   GONE_ELECTIONS,
   LEADERLESS_ELECTIONS,
   MISSING_ELECTIONS,
-} from './limits.js';
-import { isMarked } from './member-id.js';
-import { type AutopilotSettings, hasUrlIn, isWanted, labelOf, type MemberList, urlsOf } from './settings.js';
+} from './limits.ts';
+import { isMarked } from './member-id.ts';
+import { type AutopilotSettings, hasUrlIn, isWanted, labelOf, type MemberList, urlsOf } from './settings.ts';
 
 export interface AutopilotParts {
   readonly member: Member;

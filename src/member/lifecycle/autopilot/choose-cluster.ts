@@ -1,9 +1,9 @@
 /** Decides which of the responding members belong to the cluster that a member without data is meant to join. */
-import type { Conflicts } from '../incarnation/conflicts.js';
-import { quorumOf } from '../start/never-ran.js';
-import type { PeerResponse, PeerResponses } from '../start/peer-poller.js';
-import { listedAmong } from './evidence.js';
-import type { MemberList } from './settings.js';
+import type { Conflicts } from '../incarnation/conflicts.ts';
+import { quorumOf } from '../start/never-ran.ts';
+import type { PeerResponse, PeerResponses } from '../start/peer-poller.ts';
+import { listedAmong } from './evidence.ts';
+import type { MemberList } from './settings.ts';
 
 const nameOf = ({ cluster, report }: PeerResponse): string =>
   `cluster ${cluster?.clusterId.toString(16)}${report?.history === undefined ? '' : ` (incarnation ${report.history.id})`}`;

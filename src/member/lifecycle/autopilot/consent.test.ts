@@ -1,10 +1,10 @@
 // @ts-nocheck: the stand-ins have only the fields that the code reads.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chooseCluster } from './choose-cluster.js';
-import { lackOfConsent } from './consent.js';
-import { isSilent } from './evidence.js';
-import { Intention } from './intention.js';
+import { chooseCluster } from './choose-cluster.ts';
+import { lackOfConsent } from './consent.ts';
+import { isSilent } from './evidence.ts';
+import { Intention } from './intention.ts';
 
 const memberOf = (n) => ({
   id: BigInt(n),

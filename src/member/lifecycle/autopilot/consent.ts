@@ -2,21 +2,21 @@
  * The proof that a member needs before it gives up its ID and its data: a confirmation from a member of its own cluster
  * incarnation that has just completed a linearizable read, and so speaks for a leader with a quorum.
  */
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
-import type { Identity } from '../../../store/state-machine/index.js';
-import { compareWithOutline, type LogPoint, type MemberIncarnation } from '../../server/index.js';
-import type { OwnReport } from '../start/member-report.js';
-import { hasHistory, lists, quorumOf, runningIn } from '../start/never-ran.js';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
+import type { Identity } from '../../../store/state-machine/index.ts';
+import { compareWithOutline, type LogPoint, type MemberIncarnation } from '../../server/index.ts';
+import type { OwnReport } from '../start/member-report.ts';
+import { hasHistory, lists, quorumOf, runningIn } from '../start/never-ran.ts';
 import {
   type PeerPoller,
   type PeerResponses,
   type RunningResponse,
   responseOf,
   withoutForeign,
-} from '../start/peer-poller.js';
-import { listedAmong } from './evidence.js';
-import type { Intention } from './intention.js';
-import type { MemberList } from './settings.js';
+} from '../start/peer-poller.ts';
+import { listedAmong } from './evidence.ts';
+import type { Intention } from './intention.ts';
+import type { MemberList } from './settings.ts';
 
 /** What the member's data says about its cluster. */
 export interface Standing {

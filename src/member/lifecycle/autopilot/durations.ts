@@ -1,5 +1,5 @@
 /** Measures for how long a condition has held for each member, over consecutive observations. */
-import type { Clock } from '../../../base/platform/index.js';
+import type { Clock } from '../../../base/platform/index.ts';
 
 export class Durations {
   readonly #clock: Clock;

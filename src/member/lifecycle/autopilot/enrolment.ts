@@ -9,30 +9,30 @@
  * A cluster without a list has nobody who desires this member. It then adds itself only if it has the mark of `join-mark.ts`.
  */
 
-import type { Random } from '../../../base/platform/index.js';
-import { includesUrl } from '../../../base/stdx/index.js';
-import { type ConfChangeStep, EntryKind, type ProposedEntry } from '../../../raft/index.js';
-import { MemberChange } from '../../../rpc/wire/index.js';
-import { EtcdEntries } from '../../../store/formats/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
-import type { AutomaticActions } from '../../server/index.js';
-import type { CopyPruner } from '../copy-pruner.js';
-import { BootstrapError } from '../start/bootstrap-error.js';
-import { type FirstStart, joiningOf, unlistedName } from '../start/first-start.js';
-import { hasHistory, type Identity, judgeId, quorumOf, type Verdict, votersOf } from '../start/never-ran.js';
+import type { Random } from '../../../base/platform/index.ts';
+import { includesUrl } from '../../../base/stdx/index.ts';
+import { type ConfChangeStep, EntryKind, type ProposedEntry } from '../../../raft/index.ts';
+import { MemberChange } from '../../../rpc/wire/index.ts';
+import { EtcdEntries } from '../../../store/formats/index.ts';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
+import type { AutomaticActions } from '../../server/index.ts';
+import type { CopyPruner } from '../copy-pruner.ts';
+import { BootstrapError } from '../start/bootstrap-error.ts';
+import { type FirstStart, joiningOf, unlistedName } from '../start/first-start.ts';
+import { hasHistory, type Identity, judgeId, quorumOf, type Verdict, votersOf } from '../start/never-ran.ts';
 import {
   isRunning,
   type PeerResponses,
   type RunningResponse,
   responseAt,
   responseOf,
-} from '../start/peer-poller.js';
-import { chooseCluster } from './choose-cluster.js';
-import { Durations } from './durations.js';
-import { isSilent, mayBeHeard } from './evidence.js';
-import { Founding, type FoundingParts } from './founding.js';
-import type { Intention } from './intention.js';
-import type { JoinMark } from './join-mark.js';
+} from '../start/peer-poller.ts';
+import { chooseCluster } from './choose-cluster.ts';
+import { Durations } from './durations.ts';
+import { isSilent, mayBeHeard } from './evidence.ts';
+import { Founding, type FoundingParts } from './founding.ts';
+import type { Intention } from './intention.ts';
+import type { JoinMark } from './join-mark.ts';
 import {
   CHANGE_PAUSE_ELECTIONS_MAX,
   DEFAULT_TOKEN,
@@ -41,9 +41,9 @@ import {
   LEARNER_ATTEMPTS_MAX,
   LEARNER_TURN_MS,
   PROPOSAL_RETRY_MS,
-} from './limits.js';
-import { isMarked, newMemberId } from './member-id.js';
-import { type AutopilotSettings, hasUrlIn, labelOf, type MemberList, urlsOf } from './settings.js';
+} from './limits.ts';
+import { isMarked, newMemberId } from './member-id.ts';
+import { type AutopilotSettings, hasUrlIn, labelOf, type MemberList, urlsOf } from './settings.ts';
 
 export interface ProposalTarget extends Identity {
   readonly url: string;

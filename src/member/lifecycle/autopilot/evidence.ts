@@ -1,7 +1,7 @@
 /** What the responses of peers prove about who they are, and about who is silent. */
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
-import { isRunning, type PeerResponses, type RunningResponse, responseOf } from '../start/peer-poller.js';
-import type { MemberList } from './settings.js';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
+import { isRunning, type PeerResponses, type RunningResponse, responseOf } from '../start/peer-poller.ts';
+import type { MemberList } from './settings.ts';
 
 export function nameOf({ cluster, report }: RunningResponse): string | undefined {
   const isResponder = ({ id, peerUrls }: ClusterMember): boolean =>

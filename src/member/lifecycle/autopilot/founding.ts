@@ -1,9 +1,9 @@
 /** Decides whether members without data may create a cluster. They may only if nothing shows that it exists already. */
-import { type FirstStart, type FirstStartPorts, foundingOf, type Waiting } from '../start/first-start.js';
-import { unconfirmed, waitingForFounders } from '../start/never-ran.js';
-import type { PeerResponses } from '../start/peer-poller.js';
-import { EVIDENCE_MS } from './limits.js';
-import type { AutopilotSettings, MemberList } from './settings.js';
+import { type FirstStart, type FirstStartPorts, foundingOf, type Waiting } from '../start/first-start.ts';
+import { unconfirmed, waitingForFounders } from '../start/never-ran.ts';
+import type { PeerResponses } from '../start/peer-poller.ts';
+import { EVIDENCE_MS } from './limits.ts';
+import type { AutopilotSettings, MemberList } from './settings.ts';
 
 export interface FoundingParts extends FirstStartPorts {
   readonly waiting: Waiting;

@@ -1,7 +1,7 @@
 // @ts-nocheck: the stand-ins have only the fields that the code reads.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Intention } from './intention.js';
+import { Intention } from './intention.ts';
 
 test('a size counts once it has held for ten election timeouts', () => {
   let [now, size] = [0, 3];

@@ -2,12 +2,12 @@
  * The desired members. A list or a size counts only once it has held for a while, because files are written in steps and rolled
  * back. A cluster with a cluster file has no such list, and desires the members that it has (docs/decisions/0026-one-secret.md).
  */
-import type { Clock } from '../../../base/platform/index.js';
-import { includesUrl } from '../../../base/stdx/index.js';
-import { isRunning, type PeerResponses, type RunningResponse, responseOf } from '../start/peer-poller.js';
-import { nameOf } from './evidence.js';
-import { HOLD_ELECTIONS } from './limits.js';
-import { type AutopilotSettings, hasUrlIn, type MemberList, urlsOf } from './settings.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { includesUrl } from '../../../base/stdx/index.ts';
+import { isRunning, type PeerResponses, type RunningResponse, responseOf } from '../start/peer-poller.ts';
+import { nameOf } from './evidence.ts';
+import { HOLD_ELECTIONS } from './limits.ts';
+import { type AutopilotSettings, hasUrlIn, type MemberList, urlsOf } from './settings.ts';
 
 /** What the settings say at one time. */
 interface Statement {

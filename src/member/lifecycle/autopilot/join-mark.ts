@@ -2,8 +2,8 @@
  * The file `joining` in the data directory, without which a member of a cluster without a list never adds itself. It has the
  * cluster's token, and then the peer URLs at which the cluster was last seen, one on each line.
  */
-import type { Disk } from '../../../base/platform/index.js';
-import { readSmallFile, removeSmallFile, writeSmallFile } from '../small-file.js';
+import type { Disk } from '../../../base/platform/index.ts';
+import { readSmallFile, removeSmallFile, writeSmallFile } from '../small-file.ts';
 
 export const JOIN_MARK_NAME = 'joining';
 

@@ -4,9 +4,9 @@
  * lower half. The mark needs no stored state, and means nothing to etcd members.
  */
 
-import type { Random } from '../../../base/platform/index.js';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import type { Sha1 } from '../../../store/membership/index.js';
+import type { Random } from '../../../base/platform/index.ts';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import type { Sha1 } from '../../../store/membership/index.ts';
 
 const HALF = 32n;
 

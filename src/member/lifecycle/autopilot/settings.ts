@@ -1,7 +1,7 @@
 /** The members that the autopilot is told to have. */
 
-import { includesUrl } from '../../../base/stdx/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
+import { includesUrl } from '../../../base/stdx/index.ts';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
 
 /** Sorted peer URLs by member name. */
 export type MemberList = ReadonlyMap<string, readonly string[]>;

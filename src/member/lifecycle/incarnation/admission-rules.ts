@@ -1,14 +1,14 @@
 /** What a restored member concludes from its peers' responses. The functions are pure, and `peer-admission.ts` keeps their results. */
-import type { StateHash } from '../../../rpc/wire/index.js';
-import { RESTORE_COMPARISONS_MAX, UNEVEN_COMPACTIONS_MAX } from '../limits.js';
-import type { RunningResponse } from '../start/peer-poller.js';
+import type { StateHash } from '../../../rpc/wire/index.ts';
+import { RESTORE_COMPARISONS_MAX, UNEVEN_COMPACTIONS_MAX } from '../limits.ts';
+import type { RunningResponse } from '../start/peer-poller.ts';
 import {
   hashesDiffer,
   hasPublished,
   isSameState,
   type Restore,
   type RestoredState,
-} from './restored-state.js';
+} from './restored-state.ts';
 
 export interface Peer extends RunningResponse {
   readonly id: bigint;

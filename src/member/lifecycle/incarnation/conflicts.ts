@@ -1,7 +1,7 @@
 /** The processes with which this member must not work, as far as it has met them lately. */
-import type { Clock, LogSink } from '../../../base/platform/index.js';
-import type { Conflict } from '../condition.js';
-import { CONFLICT_CHARACTERS_MAX, CONFLICT_MS, CONFLICTS_MAX } from '../limits.js';
+import type { Clock, LogSink } from '../../../base/platform/index.ts';
+import type { Conflict } from '../condition.ts';
+import { CONFLICT_CHARACTERS_MAX, CONFLICT_MS, CONFLICTS_MAX } from '../limits.ts';
 
 const MESSAGES: Readonly<Record<Conflict['kind'], string>> = {
   history: 'a peer has another history',

@@ -2,10 +2,10 @@
  * The file `member/history`. It is outside the log and the database, so that it outlasts the repair of either and no older
  * release has to understand it. Its first line is JSON, and the second a checksum of the first.
  */
-import type { Disk } from '../../../base/platform/index.js';
-import { crc32c, encodeUtf8 } from '../../../base/stdx/index.js';
-import { readSmallFile, writeSmallFile } from '../small-file.js';
-import type { Restore } from './restored-state.js';
+import type { Disk } from '../../../base/platform/index.ts';
+import { crc32c, encodeUtf8 } from '../../../base/stdx/index.ts';
+import { readSmallFile, writeSmallFile } from '../small-file.ts';
+import type { Restore } from './restored-state.ts';
 
 export const INCARNATION_NAME = 'history';
 

@@ -3,12 +3,12 @@
  * release. It takes that of a peer with the same leader. If no member has one and all understand it, the leader begins
  * one.
  */
-import type { Member } from '../../server/index.js';
-import { INCARNATION_PAUSE_MS_MAX, INCARNATION_PAUSE_MS_MIN } from '../limits.js';
-import type { CancellableWait } from '../start/cancellable-wait.js';
-import type { MemberReport, OwnReport } from '../start/member-report.js';
-import { type PeerPoller, responseOf } from '../start/peer-poller.js';
-import type { Incarnation } from './incarnation.js';
+import type { Member } from '../../server/index.ts';
+import { INCARNATION_PAUSE_MS_MAX, INCARNATION_PAUSE_MS_MIN } from '../limits.ts';
+import type { CancellableWait } from '../start/cancellable-wait.ts';
+import type { MemberReport, OwnReport } from '../start/member-report.ts';
+import { type PeerPoller, responseOf } from '../start/peer-poller.ts';
+import type { Incarnation } from './incarnation.ts';
 
 export interface IncarnationSeekerParts {
   readonly member: Member;

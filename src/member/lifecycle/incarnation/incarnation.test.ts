@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { MemoryDisk } from '../../../store/storage/index.js';
-import { readSmallFile, writeSmallFile } from '../small-file.js';
-import { Incarnation } from './incarnation.js';
+import { MemoryDisk } from '../../../store/storage/index.ts';
+import { readSmallFile, writeSmallFile } from '../small-file.ts';
+import { Incarnation } from './incarnation.ts';
 
 const IDS = { clusterId: 1n, memberId: 2n };
 const entry = (index, byte) => ({ index, term: 2, data: Uint8Array.of(byte) });

@@ -5,22 +5,22 @@
  * `--force-new-cluster`. Decision 14 explains the design.
  */
 
-import type { Clock, Disk, LogSink, Timer } from '../../../base/platform/index.js';
-import { assert, concatBytes, encodeUtf8, must } from '../../../base/stdx/index.js';
-import type { Entry } from '../../../raft/index.js';
-import type { Sha1 } from '../../../store/membership/index.js';
-import type { Identity } from '../../../store/state-machine/index.js';
-import type { MemberIncarnation } from '../../server/index.js';
-import { INCARNATION_SAVE_PAUSE_MS, RESTORE_TOKENS_MAX, SPLIT_OFF_MAX } from '../limits.js';
-import { removeSmallFile } from '../small-file.js';
+import type { Clock, Disk, LogSink, Timer } from '../../../base/platform/index.ts';
+import { assert, concatBytes, encodeUtf8, must } from '../../../base/stdx/index.ts';
+import type { Entry } from '../../../raft/index.ts';
+import type { Sha1 } from '../../../store/membership/index.ts';
+import type { Identity } from '../../../store/state-machine/index.ts';
+import type { MemberIncarnation } from '../../server/index.ts';
+import { INCARNATION_SAVE_PAUSE_MS, RESTORE_TOKENS_MAX, SPLIT_OFF_MAX } from '../limits.ts';
+import { removeSmallFile } from '../small-file.ts';
 import {
   INCARNATION_NAME,
   type IncarnationRecord,
   readIncarnation,
   writeIncarnation,
-} from './incarnation-file.js';
-import { PeerAdmission } from './peer-admission.js';
-import type { Restore, RestoredState } from './restored-state.js';
+} from './incarnation-file.ts';
+import { PeerAdmission } from './peer-admission.ts';
+import type { Restore, RestoredState } from './restored-state.ts';
 
 /** What a member passes on to those that join it. */
 export interface SharedIncarnation {

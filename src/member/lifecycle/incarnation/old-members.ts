@@ -5,13 +5,13 @@
  * it has asked that peer. The old member at that address may have another ID, so IDs that no admitted member lists are
  * not heard meanwhile either.
  */
-import type { Member } from '../../server/index.js';
-import { OLD_MEMBER_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.js';
-import type { CancellableWait } from '../start/cancellable-wait.js';
-import { type PeerPoller, responseOf } from '../start/peer-poller.js';
-import { isHarmless } from './admission-rules.js';
-import type { Incarnation } from './incarnation.js';
-import { hasPublished } from './restored-state.js';
+import type { Member } from '../../server/index.ts';
+import { OLD_MEMBER_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.ts';
+import type { CancellableWait } from '../start/cancellable-wait.ts';
+import { type PeerPoller, responseOf } from '../start/peer-poller.ts';
+import { isHarmless } from './admission-rules.ts';
+import type { Incarnation } from './incarnation.ts';
+import { hasPublished } from './restored-state.ts';
 
 export interface OldMembersParts {
   readonly member: Member;

@@ -2,7 +2,7 @@
  * With which peers a restored member exchanges messages. Until it serves, it admits only those that `restore-guard.ts` has vetted.
  * From then on it admits all but the suspects that `old-members.ts` has not cleared. Any other member admits every peer.
  */
-import type { AdmittedPeers } from '../../server/index.js';
+import type { AdmittedPeers } from '../../server/index.ts';
 
 interface PeerState {
   /** Counts until the member serves. `barred` is refused, and becomes `unconfirmed` again if the peer is admitted later. */

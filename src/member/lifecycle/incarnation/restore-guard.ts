@@ -5,13 +5,13 @@
  * member therefore exchanges messages only with peers that it has vetted.
  */
 
-import { must } from '../../../base/stdx/index.js';
-import type { StateHash } from '../../../rpc/wire/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
-import { ContradictionError, type Member } from '../../server/index.js';
-import { WAIT_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.js';
-import type { CancellableWait } from '../start/cancellable-wait.js';
-import { type PeerPoller, responseOf } from '../start/peer-poller.js';
+import { must } from '../../../base/stdx/index.ts';
+import type { StateHash } from '../../../rpc/wire/index.ts';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
+import { ContradictionError, type Member } from '../../server/index.ts';
+import { WAIT_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.ts';
+import type { CancellableWait } from '../start/cancellable-wait.ts';
+import { type PeerPoller, responseOf } from '../start/peer-poller.ts';
 import {
   FIRST_COMPARISON,
   judgeKeys,
@@ -20,9 +20,9 @@ import {
   type Peer,
   tokensOf,
   type Verdict,
-} from './admission-rules.js';
-import type { Incarnation } from './incarnation.js';
-import { hasPublished, isJustRestored, type Restore, restoredStateOf } from './restored-state.js';
+} from './admission-rules.ts';
+import type { Incarnation } from './incarnation.ts';
+import { hasPublished, isJustRestored, type Restore, restoredStateOf } from './restored-state.ts';
 
 export interface RestoreGuardParts {
   readonly member: Member;

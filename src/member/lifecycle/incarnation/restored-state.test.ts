@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Member } from '../../server/index.js';
-import { isJustRestored } from './restored-state.js';
+import type { Member } from '../../server/index.ts';
+import { isJustRestored } from './restored-state.ts';
 
 test('a log that begins within term 1 is a restored one only if the member has keys', () => {
   const memberAt = (revision: number) =>

@@ -1,9 +1,9 @@
 /** The state with which a restored member began. All restored logs begin alike, so only this tells two snapshots apart. */
 
-import { crc32c, encodeUtf8 } from '../../../base/stdx/index.js';
-import type { StateHash } from '../../../rpc/wire/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
-import type { Member } from '../../server/index.js';
+import { crc32c, encodeUtf8 } from '../../../base/stdx/index.ts';
+import type { StateHash } from '../../../rpc/wire/index.ts';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
+import type { Member } from '../../server/index.ts';
 
 export interface RestoredState extends StateHash {
   /** The index at which the restored log begins. */

@@ -3,9 +3,9 @@
  * member's data has none, the data may be that of the real cluster, and the leader's that of one which formed while the
  * volumes were not mounted.
  */
-import { ContradictionError, type Member } from '../../server/index.js';
-import type { Shared } from '../ports.js';
-import { isJustRestored } from './restored-state.js';
+import { ContradictionError, type Member } from '../../server/index.ts';
+import type { Shared } from '../ports.ts';
+import { isJustRestored } from './restored-state.ts';
 
 export class SnapshotGuard {
   readonly #member: Member;

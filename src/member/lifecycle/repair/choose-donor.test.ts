@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { PeerStatus } from '../../server/repair/repair-network.js';
-import { chooseDonors } from './choose-donor.js';
+import type { PeerStatus } from '../../server/repair/repair-network.ts';
+import { chooseDonors } from './choose-donor.ts';
 
 /** Member 1 is damaged. Each word describes one of the others: `TERM:LEADER`, or the kind of its status. */
 function choose(hasLostLog: boolean, words: string, removed: bigint[] = []): string {

@@ -1,7 +1,7 @@
 /** Decides which peers may supply the data for a repair. */
-import { NOBODY } from '../../../raft/index.js';
-import type { PeerStatus, ServingStatus } from '../../server/index.js';
-import { compareWithOutline, type LogPoint } from '../../server/index.js';
+import { NOBODY } from '../../../raft/index.ts';
+import type { PeerStatus, ServingStatus } from '../../server/index.ts';
+import { compareWithOutline, type LogPoint } from '../../server/index.ts';
 
 /** The responses of one round, by peer URL. */
 export type Statuses = ReadonlyMap<string, PeerStatus>;

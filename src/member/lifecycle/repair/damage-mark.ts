@@ -2,10 +2,10 @@
  * The file `member/damaged`, which a running member writes when it finds damage that the next start might miss. Its first
  * line is the kind of damage, and the rest describes it.
  */
-import type { Disk } from '../../../base/platform/index.js';
-import { DamageError } from '../../../base/stdx/index.js';
-import { DivergedError } from '../../server/index.js';
-import { readSmallFile, removeSmallFile, writeSmallFile } from '../small-file.js';
+import type { Disk } from '../../../base/platform/index.ts';
+import { DamageError } from '../../../base/stdx/index.ts';
+import { DivergedError } from '../../server/index.ts';
+import { readSmallFile, removeSmallFile, writeSmallFile } from '../small-file.ts';
 
 export const DAMAGE_MARK_NAME = 'damaged';
 

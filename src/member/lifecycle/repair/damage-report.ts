@@ -1,19 +1,19 @@
 /** Finds out what is still intact in the files of a damaged member. It changes nothing. */
 
-import type { Disk } from '../../../base/platform/index.js';
-import { DamageError, MalformedError } from '../../../base/stdx/index.js';
-import { EntryKind } from '../../../raft/index.js';
-import { Cluster, type Member as ClusterMember } from '../../../store/membership/index.js';
-import type { ReplaceableBackend } from '../../../store/mvcc/index.js';
-import { type Identity, Persisted } from '../../../store/state-machine/index.js';
+import type { Disk } from '../../../base/platform/index.ts';
+import { DamageError, MalformedError } from '../../../base/stdx/index.ts';
+import { EntryKind } from '../../../raft/index.ts';
+import { Cluster, type Member as ClusterMember } from '../../../store/membership/index.ts';
+import type { ReplaceableBackend } from '../../../store/mvcc/index.ts';
+import { type Identity, Persisted } from '../../../store/state-machine/index.ts';
 import {
   type Checksum,
   CorruptWalError,
   type Replay,
   recoverWal,
   Wal,
-} from '../../../store/storage/index.js';
-import type { LogPoint } from '../../server/index.js';
+} from '../../../store/storage/index.ts';
+import type { LogPoint } from '../../server/index.ts';
 
 export interface DamagePorts {
   readonly disk: Disk;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster } from '../../../store/membership/index.js';
-import { Persisted, readIdentity, readStampedState } from '../../../store/state-machine/index.js';
-import { MemoryBackend, stampOfNewLog } from '../../../store/storage/index.js';
-import { keepIdentity } from './install.js';
+import { Cluster } from '../../../store/membership/index.ts';
+import { Persisted, readIdentity, readStampedState } from '../../../store/state-machine/index.ts';
+import { MemoryBackend, stampOfNewLog } from '../../../store/storage/index.ts';
+import { keepIdentity } from './install.ts';
 
 test('a database whose log will be replaced loses only its stamp, so that a crash leaves no foreign log', async () => {
   const [backend, persisted] = [new MemoryBackend(), new Persisted(new Cluster())];

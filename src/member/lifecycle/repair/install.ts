@@ -1,18 +1,18 @@
 /** Makes a received snapshot the state of a member that is being repaired. A crash at any point repeats the repair. */
 
-import type { Disk } from '../../../base/platform/index.js';
-import { type HardState, NOBODY } from '../../../raft/index.js';
-import { Cluster } from '../../../store/membership/index.js';
-import type { ReplaceableBackend } from '../../../store/mvcc/index.js';
+import type { Disk } from '../../../base/platform/index.ts';
+import { type HardState, NOBODY } from '../../../raft/index.ts';
+import { Cluster } from '../../../store/membership/index.ts';
+import type { ReplaceableBackend } from '../../../store/mvcc/index.ts';
 import {
   holdsState,
   type Identity,
   Persisted,
   readIdentity,
   writeIdentity,
-} from '../../../store/state-machine/index.js';
-import { Wal, type WalCreateOptions } from '../../../store/storage/index.js';
-import type { ReceivedState } from './repair-intake.js';
+} from '../../../store/state-machine/index.ts';
+import { Wal, type WalCreateOptions } from '../../../store/storage/index.ts';
+import type { ReceivedState } from './repair-intake.ts';
 
 export interface LogPlace {
   readonly disk: Disk;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import { putRevisionKey, REVISION_KEY_BYTES } from '../../../store/mvcc/index.js';
-import { MemoryBackend } from '../../../store/storage/index.js';
-import { hasLastWrite } from './last-write.js';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import { putRevisionKey, REVISION_KEY_BYTES } from '../../../store/mvcc/index.ts';
+import { MemoryBackend } from '../../../store/storage/index.ts';
+import { hasLastWrite } from './last-write.ts';
 
 async function backendWith(values: Record<number, string>): Promise<MemoryBackend> {
   const backend = new MemoryBackend();

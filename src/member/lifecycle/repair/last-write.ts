@@ -3,13 +3,13 @@
  * member's writes. The content of its last revision tells the two branches apart.
  */
 
-import { DamageError, equalBytes } from '../../../base/stdx/index.js';
+import { DamageError, equalBytes } from '../../../base/stdx/index.ts';
 import {
   type BackendReader,
   mainOfRevisionKey,
   putRevisionKey,
   REVISION_KEY_BYTES,
-} from '../../../store/mvcc/index.js';
+} from '../../../store/mvcc/index.ts';
 
 /** False if `newer` lacks the first record of the last revision of `older`, if only because it has compacted it. */
 export function hasLastWrite(newer: BackendReader, older: BackendReader): boolean {

@@ -1,6 +1,6 @@
-import type { DamageError } from '../../../base/stdx/index.js';
-import { salvageText } from '../ways-out.js';
-import type { DamageReport } from './damage-report.js';
+import type { DamageError } from '../../../base/stdx/index.ts';
+import { salvageText } from '../ways-out.ts';
+import type { DamageReport } from './damage-report.ts';
 
 /** An intact log beside an empty database is more often a missing mount than a loss, and a restore would lose writes. */
 const CHECK_MOUNT =

@@ -1,16 +1,16 @@
 /** Stages the snapshots that arrive for one repair, until one is complete. */
 
-import type { Clock, LogSink } from '../../../base/platform/index.js';
-import { type ReplaceableBackend, Store } from '../../../store/mvcc/index.js';
-import type { Identity } from '../../../store/state-machine/index.js';
+import type { Clock, LogSink } from '../../../base/platform/index.ts';
+import { type ReplaceableBackend, Store } from '../../../store/mvcc/index.ts';
+import type { Identity } from '../../../store/state-machine/index.ts';
 import type {
   OpenSpool,
   RepairSnapshotMessage,
   SnapshotSink,
   SnapshotWriter,
   StagedState,
-} from '../../server/index.js';
-import { EtcdSnapshots } from '../../server/index.js';
+} from '../../server/index.ts';
+import { EtcdSnapshots } from '../../server/index.ts';
 
 export interface RepairIntakeParts {
   readonly identity: Identity;

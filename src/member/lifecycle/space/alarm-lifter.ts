@@ -2,14 +2,14 @@
  * Disarms NOSPACE when enough space is free again. Only a member knows its own quota, memory and disk, so each looks
  * after the alarm in its name. Without the autopilot it disarms only one that it has raised itself.
  */
-import { bytesText } from '../../../base/platform/index.js';
-import { AlarmType } from '../../../rpc/wire/index.js';
-import type { AutomaticActions, Member } from '../../server/index.js';
-import { Backoff } from '../backoff.js';
-import type { CancellableWait } from '../start/cancellable-wait.js';
-import type { DiskMonitor } from './disk-monitor.js';
-import { DISARM_PAUSE_MS_MAX, ROOM_SHARE, ROOM_WAIT_MS, SPACE_CHECK_MS } from './limits.js';
-import type { Claim, OwnAlarm } from './own-alarm.js';
+import { bytesText } from '../../../base/platform/index.ts';
+import { AlarmType } from '../../../rpc/wire/index.ts';
+import type { AutomaticActions, Member } from '../../server/index.ts';
+import { Backoff } from '../backoff.ts';
+import type { CancellableWait } from '../start/cancellable-wait.ts';
+import type { DiskMonitor } from './disk-monitor.ts';
+import { DISARM_PAUSE_MS_MAX, ROOM_SHARE, ROOM_WAIT_MS, SPACE_CHECK_MS } from './limits.ts';
+import type { Claim, OwnAlarm } from './own-alarm.ts';
 
 export interface AlarmLifterParts {
   readonly member: Member;

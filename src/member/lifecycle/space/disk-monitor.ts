@@ -3,15 +3,15 @@
  * operator who has chosen a quota below the disk's size expects NOSPACE and not a member that exits. But a full disk stops only
  * its own member if the others are a majority without it.
  */
-import { diskReserveFor } from '../../../base/platform/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
-import type { Backend, BackendSize } from '../../../store/mvcc/index.js';
-import type { Member, MemberIncarnation } from '../../server/index.js';
-import { type AbleVoter, canDoWithoutMember } from '../majority.js';
-import type { DatabaseVolume } from '../ports.js';
-import { hearsWithout, isServing, type MemberReport } from '../start/member-report.js';
-import { type PeerPoller, type PeerResponses, responseOf, withoutForeign } from '../start/peer-poller.js';
-import { DISK_ROOM_RESERVES, NEEDLESS_GROWTH_RESERVES, PAGES_PER_RECORD_MAX } from './limits.js';
+import { diskReserveFor } from '../../../base/platform/index.ts';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
+import type { Backend, BackendSize } from '../../../store/mvcc/index.ts';
+import type { Member, MemberIncarnation } from '../../server/index.ts';
+import { type AbleVoter, canDoWithoutMember } from '../majority.ts';
+import type { DatabaseVolume } from '../ports.ts';
+import { hearsWithout, isServing, type MemberReport } from '../start/member-report.ts';
+import { type PeerPoller, type PeerResponses, responseOf, withoutForeign } from '../start/peer-poller.ts';
+import { DISK_ROOM_RESERVES, NEEDLESS_GROWTH_RESERVES, PAGES_PER_RECORD_MAX } from './limits.ts';
 
 export interface DiskMonitorParts {
   readonly member: Member;

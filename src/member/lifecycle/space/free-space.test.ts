@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FreeSpace } from './free-space.js';
+import { FreeSpace } from './free-space.ts';
 
 const MB = 1e6;
 

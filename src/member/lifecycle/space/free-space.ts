@@ -1,6 +1,6 @@
 /** Tells free space that the next writes will use from free space that they will not, by the sizes between compactions. */
-import { PAGES_PER_QUOTA_MAX } from '../../../base/platform/index.js';
-import { looseBytesOf } from '../../server/index.js';
+import { PAGES_PER_QUOTA_MAX } from '../../../base/platform/index.ts';
+import { looseBytesOf } from '../../server/index.ts';
 import {
   COMPACTION_INTERVAL_MS,
   FREE_SHARE_MIN,
@@ -10,7 +10,7 @@ import {
   REFILL_WATCH_MS,
   UNUSED_COMPACTIONS,
   UNUSED_SHARE_MIN,
-} from './limits.js';
+} from './limits.ts';
 
 /** The pages of a nearly empty store say nothing about its records. */
 const RECORD_BYTES_MIN = 1024 * 1024;

@@ -3,10 +3,10 @@
  * may set one to stop all writes. The member therefore writes the file `member/nospace` before it proposes its alarm, and removes it
  * when anybody disarms that alarm or sets it again.
  */
-import { type Disk, DiskError, type LogSink } from '../../../base/platform/index.js';
-import { AlarmAction, type AlarmRequest, AlarmType } from '../../../rpc/wire/index.js';
-import type { Member, Shortage } from '../../server/index.js';
-import { readSmallFile, removeSmallFile, writeSmallFile } from '../small-file.js';
+import { type Disk, DiskError, type LogSink } from '../../../base/platform/index.ts';
+import { AlarmAction, type AlarmRequest, AlarmType } from '../../../rpc/wire/index.ts';
+import type { Member, Shortage } from '../../server/index.ts';
+import { readSmallFile, removeSmallFile, writeSmallFile } from '../small-file.ts';
 
 const FILE_NAME = 'nospace';
 const TEXT = /^(\S+ \S+) (\d+) (quota|memory|disk)\n$/;

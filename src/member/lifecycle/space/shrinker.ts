@@ -5,15 +5,15 @@ import {
   diskReserveFor,
   durationText,
   type LogSink,
-} from '../../../base/platform/index.js';
-import { AlarmType } from '../../../rpc/wire/index.js';
-import type { Backend } from '../../../store/mvcc/index.js';
-import type { AutomaticActions, Member } from '../../server/index.js';
-import { LOG_ROOM_BYTES } from '../limits.js';
-import type { CancellableWait } from '../start/cancellable-wait.js';
-import type { OwnReport } from '../start/member-report.js';
-import type { PeerPoller } from '../start/peer-poller.js';
-import { FreeSpace, type SpaceSample } from './free-space.js';
+} from '../../../base/platform/index.ts';
+import { AlarmType } from '../../../rpc/wire/index.ts';
+import type { Backend } from '../../../store/mvcc/index.ts';
+import type { AutomaticActions, Member } from '../../server/index.ts';
+import { LOG_ROOM_BYTES } from '../limits.ts';
+import type { CancellableWait } from '../start/cancellable-wait.ts';
+import type { OwnReport } from '../start/member-report.ts';
+import type { PeerPoller } from '../start/peer-poller.ts';
+import { FreeSpace, type SpaceSample } from './free-space.ts';
 import {
   ALARM_REST_MS,
   AUTOPILOT_FREE_BYTES_MIN,
@@ -22,7 +22,7 @@ import {
   FREE_BYTES_MIN,
   FREE_SHARE_MIN,
   WRITTEN_PER_COPIED_MIN,
-} from './limits.js';
+} from './limits.ts';
 
 export interface ShrinkerParts {
   readonly member: Member;

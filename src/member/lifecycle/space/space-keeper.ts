@@ -2,16 +2,16 @@
  * Looks after a member's space, so that a full store recovers without an operator: it defragments the database, keeps
  * the disk from filling, and disarms NOSPACE when enough space is free again. It never compacts.
  */
-import type { Random } from '../../../base/platform/index.js';
-import type { Shortage, SpaceJudge } from '../../server/index.js';
-import type { Closing } from '../closing.js';
-import type { MemberFiles } from '../ports.js';
-import type { PeerPoller } from '../start/peer-poller.js';
-import { AlarmLifter } from './alarm-lifter.js';
-import { DiskMonitor, type DiskMonitorParts } from './disk-monitor.js';
-import { SPACE_CHECK_MS } from './limits.js';
-import { OwnAlarm } from './own-alarm.js';
-import { Shrinker, type ShrinkerParts } from './shrinker.js';
+import type { Random } from '../../../base/platform/index.ts';
+import type { Shortage, SpaceJudge } from '../../server/index.ts';
+import type { Closing } from '../closing.ts';
+import type { MemberFiles } from '../ports.ts';
+import type { PeerPoller } from '../start/peer-poller.ts';
+import { AlarmLifter } from './alarm-lifter.ts';
+import { DiskMonitor, type DiskMonitorParts } from './disk-monitor.ts';
+import { SPACE_CHECK_MS } from './limits.ts';
+import { OwnAlarm } from './own-alarm.ts';
+import { Shrinker, type ShrinkerParts } from './shrinker.ts';
 
 export interface SpaceKeeperParts
   extends Omit<ShrinkerParts, 'poller' | 'backend'>,

@@ -1,6 +1,6 @@
 /** Waiting that ends at once when the server closes, and that explains itself in the log. */
-import type { Clock, LogSink } from '../../../base/platform/index.js';
-import { WAIT_LOG_MS, WAIT_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN, WAIT_PAUSE_SHARE } from '../limits.js';
+import type { Clock, LogSink } from '../../../base/platform/index.ts';
+import { WAIT_LOG_MS, WAIT_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN, WAIT_PAUSE_SHARE } from '../limits.ts';
 
 /** The server was closed while it was waiting. */
 export class AbandonedError extends Error {

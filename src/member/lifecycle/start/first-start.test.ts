@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { sha1, VERSIONS } from '../../../../tests/support/fixtures/server/member-fixture.js';
-import type { HttpClient, HttpClientResponse } from '../../../base/platform/index.js';
-import { BootstrapError } from './bootstrap-error.js';
-import { type FirstStart, type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { sha1, VERSIONS } from '../../../../tests/support/fixtures/server/member-fixture.ts';
+import type { HttpClient, HttpClientResponse } from '../../../base/platform/index.ts';
+import { BootstrapError } from './bootstrap-error.ts';
+import { type FirstStart, type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.ts';
 
 const THREE = new Map([
   ['a', ['http://a:1']],

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { etcdEntries } from '../../../../tests/support/fixtures/server/entry-format.js';
-import { MemberFixture, VERSIONS } from '../../../../tests/support/fixtures/server/member-fixture.js';
-import { Prng } from '../../../base/stdx/index.js';
-import { type Entry, EntryKind } from '../../../raft/index.js';
-import { MemberChange, PutRequest, RequestKind } from '../../../rpc/wire/index.js';
-import { BootstrapError } from './bootstrap-error.js';
+import { etcdEntries } from '../../../../tests/support/fixtures/server/entry-format.ts';
+import { MemberFixture, VERSIONS } from '../../../../tests/support/fixtures/server/member-fixture.ts';
+import { Prng } from '../../../base/stdx/index.ts';
+import { type Entry, EntryKind } from '../../../raft/index.ts';
+import { MemberChange, PutRequest, RequestKind } from '../../../rpc/wire/index.ts';
+import { BootstrapError } from './bootstrap-error.ts';
 
 const THREE = new Map(['m1', 'm2', 'm3'].map((name) => [name, [`http://${name}:1`]] as const));
 /** The index of the last initial entry of a three-member cluster. */

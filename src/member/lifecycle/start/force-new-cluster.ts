@@ -5,15 +5,15 @@
  * incarnation begins. For a member that is already alone this does nothing.
  */
 
-import type { LogSink, Random } from '../../../base/platform/index.js';
-import { type ConfChangeStep, type Entry, EntryKind, type HardState, NOBODY } from '../../../raft/index.js';
-import { MemberChange } from '../../../rpc/wire/index.js';
-import { Cluster, type Member } from '../../../store/membership/index.js';
-import { changeMembers, type StateMachine } from '../../../store/state-machine/index.js';
-import type { RecoveredWal, Wal } from '../../../store/storage/index.js';
-import type { EntryFormat } from '../../server/index.js';
-import type { Incarnation } from '../incarnation/incarnation.js';
-import { BootstrapError } from './bootstrap-error.js';
+import type { LogSink, Random } from '../../../base/platform/index.ts';
+import { type ConfChangeStep, type Entry, EntryKind, type HardState, NOBODY } from '../../../raft/index.ts';
+import { MemberChange } from '../../../rpc/wire/index.ts';
+import { Cluster, type Member } from '../../../store/membership/index.ts';
+import { changeMembers, type StateMachine } from '../../../store/state-machine/index.ts';
+import type { RecoveredWal, Wal } from '../../../store/storage/index.ts';
+import type { EntryFormat } from '../../server/index.ts';
+import type { Incarnation } from '../incarnation/incarnation.ts';
+import { BootstrapError } from './bootstrap-error.ts';
 
 /** Returns the membership at the last committed entry, including changes that the state machine has not applied. */
 function membersAt(machine: StateMachine, entries: readonly Entry[], format: EntryFormat): Cluster {

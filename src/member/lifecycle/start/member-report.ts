@@ -2,14 +2,14 @@
  * What a Quoin member says about itself in a header of its response to `GET /members`, even before it has started.
  * etcd members neither send nor read the header.
  */
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import type { Sha1 } from '../../../store/membership/index.js';
-import { isLogOutline, type LogOutline, type Member } from '../../server/index.js';
-import type { Condition } from '../condition.js';
-import type { Conflicts } from '../incarnation/conflicts.js';
-import type { Incarnation, SharedIncarnation } from '../incarnation/incarnation.js';
-import { isRestore, type Restore } from '../incarnation/restored-state.js';
-import { REASON_CHARACTERS_MAX } from '../limits.js';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import type { Sha1 } from '../../../store/membership/index.ts';
+import { isLogOutline, type LogOutline, type Member } from '../../server/index.ts';
+import type { Condition } from '../condition.ts';
+import type { Conflicts } from '../incarnation/conflicts.ts';
+import type { Incarnation, SharedIncarnation } from '../incarnation/incarnation.ts';
+import { isRestore, type Restore } from '../incarnation/restored-state.ts';
+import { REASON_CHARACTERS_MAX } from '../limits.ts';
 
 export const REPORT_HEADER = 'x-quoin-member';
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import type { HttpClient } from '../../../base/platform/index.js';
-import { AbandonedError, CancellableWait } from './cancellable-wait.js';
-import type { MemberReport } from './member-report.js';
-import { confirmNeverRan } from './never-ran.js';
-import { PeerPoller } from './peer-poller.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import type { HttpClient } from '../../../base/platform/index.ts';
+import { AbandonedError, CancellableWait } from './cancellable-wait.ts';
+import type { MemberReport } from './member-report.ts';
+import { confirmNeverRan } from './never-ran.ts';
+import { PeerPoller } from './peer-poller.ts';
 
 /** What a peer says. Members are numbered from 1, and member 1 is the one that asks. */
 interface FakePeer {

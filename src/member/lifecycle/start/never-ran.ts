@@ -4,10 +4,10 @@
  * peers can tell, and their silence proves nothing.
  */
 
-import { includesUrl } from '../../../base/stdx/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
-import { BootstrapError } from './bootstrap-error.js';
-import type { CancellableWait } from './cancellable-wait.js';
+import { includesUrl } from '../../../base/stdx/index.ts';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
+import { BootstrapError } from './bootstrap-error.ts';
+import type { CancellableWait } from './cancellable-wait.ts';
 import {
   isRunning,
   type PeerPoller,
@@ -16,7 +16,7 @@ import {
   type RunningResponse,
   responseAt,
   responseOf,
-} from './peer-poller.js';
+} from './peer-poller.ts';
 
 export interface Identity {
   readonly clusterId: bigint;

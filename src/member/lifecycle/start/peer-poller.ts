@@ -1,18 +1,18 @@
 /** Asks many peers at once for their member lists and reports, again and again. */
 
-import type { HttpClient } from '../../../base/platform/index.js';
-import { includesUrl } from '../../../base/stdx/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
-import type { MemberIncarnation } from '../../server/index.js';
+import type { HttpClient } from '../../../base/platform/index.ts';
+import { includesUrl } from '../../../base/stdx/index.ts';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
+import type { MemberIncarnation } from '../../server/index.ts';
 import {
   ASK_BEFORE_NEW_MS,
   ASK_TO_JOIN_MS,
   parseRemoteCluster,
   type RemoteCluster,
-} from '../../server/index.js';
-import { ASK_FOR_CURRENT_MS } from '../limits.js';
-import type { CancellableWait } from './cancellable-wait.js';
-import { type MemberReport, parseReport, REPORT_HEADER } from './member-report.js';
+} from '../../server/index.ts';
+import { ASK_FOR_CURRENT_MS } from '../limits.ts';
+import type { CancellableWait } from './cancellable-wait.ts';
+import { type MemberReport, parseReport, REPORT_HEADER } from './member-report.ts';
 
 export interface PeerResponse {
   /** Undefined if the peer has not started yet. */

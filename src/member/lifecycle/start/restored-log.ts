@@ -1,6 +1,6 @@
 /** How the log of a restored member begins. Each host restores alone, so this depends only on what was restored. */
-import { EMPTY_CONF_STATE, NOBODY } from '../../../raft/index.js';
-import type { Member } from '../../../store/membership/index.js';
+import { EMPTY_CONF_STATE, NOBODY } from '../../../raft/index.ts';
+import type { Member } from '../../../store/membership/index.ts';
 
 /** No cluster holds this many elections. */
 const TERM_STEP = 1_000_000_000;

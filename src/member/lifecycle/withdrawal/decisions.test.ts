@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Absence, decideOnReturn, decideOnShortage, type Shortage, type Voter } from './decisions.js';
+import { type Absence, decideOnReturn, decideOnShortage, type Shortage, type Voter } from './decisions.ts';
 
 type Peer = Voter['limitBytes'] | Partial<Voter>;
 const DOWN = undefined;

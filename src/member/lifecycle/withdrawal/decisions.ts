@@ -2,10 +2,10 @@
  * Decides when a member stops serving for lack of memory, which the code calls a withdrawal, and when it serves again
  * (docs/decisions/0016-memory-for-data.md).
  */
-import type { Capacity } from '../../server/index.js';
-import { type AbleVoter, canDoWithoutMember } from '../majority.js';
-import { quorumOf } from '../start/never-ran.js';
-import { LARGE_FACTOR, RETURN_SHARE } from './limits.js';
+import type { Capacity } from '../../server/index.ts';
+import { type AbleVoter, canDoWithoutMember } from '../majority.ts';
+import { quorumOf } from '../start/never-ran.ts';
+import { LARGE_FACTOR, RETURN_SHARE } from './limits.ts';
 
 /** Another voter, as a member that is short of memory sees it. */
 export interface Voter extends AbleVoter {

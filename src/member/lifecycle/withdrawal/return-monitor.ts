@@ -8,15 +8,15 @@ import {
   type Memory,
   memoryNeededFor,
   memoryPlan,
-} from '../../../base/memory/index.js';
-import { type Clock, mebibytesText } from '../../../base/platform/index.js';
-import { capacityOf, type DataSize, type MemberIncarnation, type Withdrawal } from '../../server/index.js';
-import type { MemberFiles } from '../ports.js';
-import { isServing } from '../start/member-report.js';
-import { isRunning, type PeerPoller, type RunningResponse, withoutForeign } from '../start/peer-poller.js';
-import { decideOnReturn } from './decisions.js';
-import { PATIENCE_ELECTIONS, RETURN_SHARE } from './limits.js';
-import { WITHDRAWAL_MARK_NAME } from './withdrawal-mark.js';
+} from '../../../base/memory/index.ts';
+import { type Clock, mebibytesText } from '../../../base/platform/index.ts';
+import { capacityOf, type DataSize, type MemberIncarnation, type Withdrawal } from '../../server/index.ts';
+import type { MemberFiles } from '../ports.ts';
+import { isServing } from '../start/member-report.ts';
+import { isRunning, type PeerPoller, type RunningResponse, withoutForeign } from '../start/peer-poller.ts';
+import { decideOnReturn } from './decisions.ts';
+import { PATIENCE_ELECTIONS, RETURN_SHARE } from './limits.ts';
+import { WITHDRAWAL_MARK_NAME } from './withdrawal-mark.ts';
 
 export interface ReturnMonitorParts {
   readonly clock: Clock;

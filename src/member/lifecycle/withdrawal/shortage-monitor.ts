@@ -2,9 +2,9 @@
  * Watches a member's memory. When it runs short, this asks the peers for their limits, and makes the member stop
  * serving if they can do without it.
  */
-import { bytesText } from '../../../base/platform/index.js';
-import { AlarmType } from '../../../rpc/wire/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
+import { bytesText } from '../../../base/platform/index.ts';
+import { AlarmType } from '../../../rpc/wire/index.ts';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
 import {
   type AutomaticActions,
   type Capacity,
@@ -14,17 +14,17 @@ import {
   type MemberIncarnation,
   type ShortageJudge,
   WithdrawalError,
-} from '../../server/index.js';
-import { hearsWithout, isServing } from '../start/member-report.js';
+} from '../../server/index.ts';
+import { hearsWithout, isServing } from '../start/member-report.ts';
 import {
   isRunning,
   type PeerPoller,
   type PeerResponses,
   responseOf,
   withoutForeign,
-} from '../start/peer-poller.js';
-import { decideOnShortage, type Shortage, type Voter } from './decisions.js';
-import { ASKING_ELECTIONS, ASKING_SHARE, PATIENCE_ELECTIONS } from './limits.js';
+} from '../start/peer-poller.ts';
+import { decideOnShortage, type Shortage, type Voter } from './decisions.ts';
+import { ASKING_ELECTIONS, ASKING_SHARE, PATIENCE_ELECTIONS } from './limits.ts';
 
 export interface ShortageMonitorParts {
   readonly member: Member;

@@ -2,9 +2,9 @@
  * The file `member/withdrawn`, which keeps a restart from loading data that does not fit. It is only a precaution: without it the
  * member starts, and decides again.
  */
-import { type Disk, DiskError } from '../../../base/platform/index.js';
-import type { Withdrawal } from '../../server/index.js';
-import { readSmallFile, removeSmallFile, writeSmallFile } from '../small-file.js';
+import { type Disk, DiskError } from '../../../base/platform/index.ts';
+import type { Withdrawal } from '../../server/index.ts';
+import { readSmallFile, removeSmallFile, writeSmallFile } from '../small-file.ts';
 
 export const WITHDRAWAL_MARK_NAME = 'withdrawn';
 

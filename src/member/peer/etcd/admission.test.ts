@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requestHeaders, responseHeaders } from './admission.js';
-import type { EtcdPeerEnvironment } from './environment.js';
+import { requestHeaders, responseHeaders } from './admission.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
 
 function environmentOf(version: string): EtcdPeerEnvironment {
   const self: EtcdPeerEnvironment['self'] = { clusterId: 7n, memberId: 1n, peerUrls: [] };

@@ -5,11 +5,11 @@
  * permanently. These two statuses are therefore sent only to members that this cluster incarnation has removed. Any
  * other mismatch gets 412.
  */
-import { assert } from '../../../base/stdx/index.js';
-import { DEFAULT_LEADER_PRIORITY } from '../../server/index.js';
-import { ANNOUNCED_URLS_MAX } from '../limits.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import type { IncomingRequest, PeerResponse } from './incoming-request.js';
+import { assert } from '../../../base/stdx/index.ts';
+import { DEFAULT_LEADER_PRIORITY } from '../../server/index.ts';
+import { ANNOUNCED_URLS_MAX } from '../limits.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import type { IncomingRequest, PeerResponse } from './incoming-request.ts';
 
 export const MIN_CLUSTER_VERSION = '3.0.0';
 /** etcd neither sends nor reads these two headers. */

@@ -9,13 +9,13 @@
  * own term, as its leader has them.
  */
 
-import { MalformedError, type PieceWriter } from '../../../base/stdx/index.js';
-import type { AppendMessage, Entry, Message, NodeId } from '../../../raft/index.js';
-import { ArrivedBytes } from './arrived-bytes.js';
-import { entryLength, readEntry, writeEntry } from './entry-codec.js';
-import { ENTRIES_MAX, FRAME_BYTES_MAX } from './limits.js';
-import { checkPlaces, readMessage } from './read-message.js';
-import { LENGTH_BYTES, writeLength, writeMessage } from './write-message.js';
+import { MalformedError, type PieceWriter } from '../../../base/stdx/index.ts';
+import type { AppendMessage, Entry, Message, NodeId } from '../../../raft/index.ts';
+import { ArrivedBytes } from './arrived-bytes.ts';
+import { entryLength, readEntry, writeEntry } from './entry-codec.ts';
+import { ENTRIES_MAX, FRAME_BYTES_MAX } from './limits.ts';
+import { checkPlaces, readMessage } from './read-message.ts';
+import { LENGTH_BYTES, writeLength, writeMessage } from './write-message.ts';
 
 const SIGN_OF_LIFE = 0;
 const CONTINUATION = 1;

@@ -5,7 +5,7 @@ import {
   EMPTY_BYTES,
   MalformedError,
   readUint32BE,
-} from '../../../base/stdx/index.js';
+} from '../../../base/stdx/index.ts';
 
 /** Chunks below this size are joined, because their overhead would exceed their content. */
 const SMALL_CHUNK_BYTES = 1024;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { append } from '../../../../tests/support/fixtures/peer/recorders.js';
-import type { AppendMessage } from '../../../raft/index.js';
-import { CommitNotifier } from './commit-notifier.js';
-import { ASKING_MS } from './limits.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { append } from '../../../../tests/support/fixtures/peer/recorders.ts';
+import type { AppendMessage } from '../../../raft/index.ts';
+import { CommitNotifier } from './commit-notifier.ts';
+import { ASKING_MS } from './limits.ts';
 
 /** Records a leader's appends: `e7` carries entry 7, and `c7` reports that it is committed. */
 class Fixture {

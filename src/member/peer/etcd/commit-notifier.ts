@@ -6,9 +6,9 @@
  * Notifications are not delayed for a follower that forwards proposals or requests read indexes, because its clients
  * are waiting for it to apply entries.
  */
-import type { Clock, Timer } from '../../../base/platform/index.js';
-import type { AppendMessage } from '../../../raft/index.js';
-import { ASKING_MS, COMMIT_NOTIFICATION_DELAY_MS } from './limits.js';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
+import type { AppendMessage } from '../../../raft/index.ts';
+import { ASKING_MS, COMMIT_NOTIFICATION_DELAY_MS } from './limits.ts';
 
 function says(message: AppendMessage, { term, prevIndex, commit }: AppendMessage): boolean {
   return message.term === term && message.prevIndex === prevIndex && message.commit >= commit;

@@ -7,8 +7,8 @@ import {
   MalformedError,
   type PieceWriter,
   varintLength,
-} from '../../../base/stdx/index.js';
-import { type Entry, EntryKind, type ProposedEntry } from '../../../raft/index.js';
+} from '../../../base/stdx/index.ts';
+import { type Entry, EntryKind, type ProposedEntry } from '../../../raft/index.ts';
 
 const TYPE = 0x08;
 const TERM = 0x10;

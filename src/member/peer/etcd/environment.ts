@@ -1,10 +1,10 @@
 /** The dependencies that all parts of the network share. */
-import type { Clock, HttpCaller, Random } from '../../../base/platform/index.js';
-import type { FlushQueue } from '../../../rpc/transport/index.js';
-import type { MemberIncarnation } from '../../server/index.js';
-import type { PeerCounterTable } from '../peer-counters.js';
-import type { PeerLog } from '../peer-log.js';
-import type { Requests } from './requests.js';
+import type { Clock, HttpCaller, Random } from '../../../base/platform/index.ts';
+import type { FlushQueue } from '../../../rpc/transport/index.ts';
+import type { MemberIncarnation } from '../../server/index.ts';
+import type { PeerCounterTable } from '../peer-counters.ts';
+import type { PeerLog } from '../peer-log.ts';
+import type { Requests } from './requests.ts';
 
 export interface EtcdSelf {
   readonly clusterId: bigint;

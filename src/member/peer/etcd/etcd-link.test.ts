@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { heartbeat } from '../../../../tests/support/fixtures/peer/recorders.js';
-import type { Message } from '../../../raft/index.js';
-import type { PeerNotice } from '../../server/index.js';
-import { PeerCounterTable } from '../peer-counters.js';
-import { INCARNATION_HEADER } from './admission.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import { EtcdLink, type LinkOwner } from './etcd-link.js';
-import type { StreamSender } from './stream-sender.js';
+import { heartbeat } from '../../../../tests/support/fixtures/peer/recorders.ts';
+import type { Message } from '../../../raft/index.ts';
+import type { PeerNotice } from '../../server/index.ts';
+import { PeerCounterTable } from '../peer-counters.ts';
+import { INCARNATION_HEADER } from './admission.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import { EtcdLink, type LinkOwner } from './etcd-link.ts';
+import type { StreamSender } from './stream-sender.ts';
 
 const [LISTED, ANNOUNCED] = ['http://listed:2380', 'http://announced:2380'];
 

@@ -2,8 +2,8 @@
  * The connections to one peer. The reader of a stream opens it, so this member opens two streams to read and writes to
  * the two that the peer opens. Until then, and for guests, each message is posted separately.
  */
-import type { Message, MessageKind } from '../../../raft/index.js';
-import type { FailoverReceiver, PeerNotice, ProposalRoute } from '../../server/index.js';
+import type { Message, MessageKind } from '../../../raft/index.ts';
+import type { FailoverReceiver, PeerNotice, ProposalRoute } from '../../server/index.ts';
 import {
   DETOURS_FEATURE,
   FAILOVER_FEATURE,
@@ -12,14 +12,14 @@ import {
   LOCKS_FEATURE,
   PRIORITY_FEATURE,
   STALLS_FEATURE,
-} from './admission.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import { REOPEN_MS } from './limits.js';
-import { PostLane, type PostLaneOwner } from './post-lane.js';
-import { type ProbedLink, Prober } from './prober.js';
-import { RENEWALS_FEATURE } from './renew-batch.js';
-import { type ListenerOwner, StreamListener } from './stream-listener.js';
-import type { StreamKind, StreamSender } from './stream-sender.js';
+} from './admission.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import { REOPEN_MS } from './limits.ts';
+import { PostLane, type PostLaneOwner } from './post-lane.ts';
+import { type ProbedLink, Prober } from './prober.ts';
+import { RENEWALS_FEATURE } from './renew-batch.ts';
+import { type ListenerOwner, StreamListener } from './stream-listener.ts';
+import type { StreamKind, StreamSender } from './stream-sender.ts';
 
 const KEY_BYTES = 16;
 const PASSED_ON: readonly MessageKind[] = ['propose', 'read-index', 'transfer-leader'];

@@ -1,20 +1,20 @@
 /** The links to all members and guests. */
 
-import { assert } from '../../../base/stdx/index.js';
-import type { Message } from '../../../raft/index.js';
-import { parseRelease, UNKNOWN_RELEASE } from '../../../store/membership/index.js';
+import { assert } from '../../../base/stdx/index.ts';
+import type { Message } from '../../../raft/index.ts';
+import { parseRelease, UNKNOWN_RELEASE } from '../../../store/membership/index.ts';
 import type {
   FailoverNetwork,
   FailoverReceiver,
   PeerNotice,
   PeerReceiver,
   ProposalRoute,
-} from '../../server/index.js';
-import type { AddressBook } from '../address-book.js';
-import { LostPeers } from '../lost-peers.js';
-import { FEATURES_HEADER, type Members, STALLS_FEATURE } from './admission.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import { EtcdLink, type LinkOwner } from './etcd-link.js';
+} from '../../server/index.ts';
+import type { AddressBook } from '../address-book.ts';
+import { LostPeers } from '../lost-peers.ts';
+import { FEATURES_HEADER, type Members, STALLS_FEATURE } from './admission.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import { EtcdLink, type LinkOwner } from './etcd-link.ts';
 
 /** Whoever keeps the links on routes that work. */
 export interface LinkWatcher {

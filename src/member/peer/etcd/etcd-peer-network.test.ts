@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { HttpWeb } from '../../../../tests/support/fixtures/peer/http-web.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { HttpWeb } from '../../../../tests/support/fixtures/peer/http-web.ts';
 import {
   append,
   ChunkReader,
@@ -10,14 +10,14 @@ import {
   RecordingWriter,
   randomOf,
   snapshotOf,
-} from '../../../../tests/support/fixtures/peer/recorders.js';
-import { concatBytes, PieceWriter, Prng } from '../../../base/stdx/index.js';
-import type { Message, SnapshotMessage } from '../../../raft/index.js';
-import type { MemberIncarnation, PeerReceiver } from '../../server/index.js';
-import { REFUSAL_LOG_MS, SNAPSHOT_STALL_FACTOR } from '../limits.js';
-import { EtcdPeerNetwork } from './etcd-peer-network.js';
-import type { ClusterView } from './request-handlers.js';
-import { writeMessage } from './write-message.js';
+} from '../../../../tests/support/fixtures/peer/recorders.ts';
+import { concatBytes, PieceWriter, Prng } from '../../../base/stdx/index.ts';
+import type { Message, SnapshotMessage } from '../../../raft/index.ts';
+import type { MemberIncarnation, PeerReceiver } from '../../server/index.ts';
+import { REFUSAL_LOG_MS, SNAPSHOT_STALL_FACTOR } from '../limits.ts';
+import { EtcdPeerNetwork } from './etcd-peer-network.ts';
+import type { ClusterView } from './request-handlers.ts';
+import { writeMessage } from './write-message.ts';
 
 const ELECTION_MS = 1000;
 const VIEW: ClusterView = {

@@ -4,10 +4,10 @@
  * Each member opens two streams to every other member. A stream is an endless HTTP response that carries messages.
  * Without a stream, each message is sent as a separate request, and snapshots always are.
  */
-import type { Clock, HttpCaller, LogSink, Random } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
-import type { Message, SnapshotMessage } from '../../../raft/index.js';
-import { FlushQueue } from '../../../rpc/transport/index.js';
+import type { Clock, HttpCaller, LogSink, Random } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
+import type { Message, SnapshotMessage } from '../../../raft/index.ts';
+import { FlushQueue } from '../../../rpc/transport/index.ts';
 import type {
   FailoverNetwork,
   LeaseForwarder,
@@ -16,24 +16,24 @@ import type {
   Peer,
   PeerReceiver,
   SnapshotReader,
-} from '../../server/index.js';
-import { AddressBook } from '../address-book.js';
-import { PeerCounterTable } from '../peer-counters.js';
-import { PeerLog } from '../peer-log.js';
-import { idOf, refusal } from './admission.js';
-import { Detours } from './detour/detours.js';
-import { FOR_HEADER, RELAY_PATH } from './detour/relayed-requests.js';
-import { Routes } from './detour/routes.js';
-import type { EtcdPeerEnvironment, EtcdSelf } from './environment.js';
-import { EtcdLinks } from './etcd-links.js';
-import type { IncomingRequest, Respond } from './incoming-request.js';
-import { LeaseForwarding } from './lease-forwarding.js';
-import { PeerRequests } from './peer-requests.js';
-import { PROBE_PATH } from './prober.js';
-import { serveMessage, serveProbe, serveStream } from './raft-endpoints.js';
-import { type ClusterView, RequestHandlers } from './request-handlers.js';
-import { Requests } from './requests.js';
-import { SnapshotTransfers } from './snapshot-transfers.js';
+} from '../../server/index.ts';
+import { AddressBook } from '../address-book.ts';
+import { PeerCounterTable } from '../peer-counters.ts';
+import { PeerLog } from '../peer-log.ts';
+import { idOf, refusal } from './admission.ts';
+import { Detours } from './detour/detours.ts';
+import { FOR_HEADER, RELAY_PATH } from './detour/relayed-requests.ts';
+import { Routes } from './detour/routes.ts';
+import type { EtcdPeerEnvironment, EtcdSelf } from './environment.ts';
+import { EtcdLinks } from './etcd-links.ts';
+import type { IncomingRequest, Respond } from './incoming-request.ts';
+import { LeaseForwarding } from './lease-forwarding.ts';
+import { PeerRequests } from './peer-requests.ts';
+import { PROBE_PATH } from './prober.ts';
+import { serveMessage, serveProbe, serveStream } from './raft-endpoints.ts';
+import { type ClusterView, RequestHandlers } from './request-handlers.ts';
+import { Requests } from './requests.ts';
+import { SnapshotTransfers } from './snapshot-transfers.ts';
 
 export interface EtcdPeerNetworkOptions {
   readonly self: EtcdSelf;

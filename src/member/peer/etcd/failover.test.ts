@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { concatBytes, PieceWriter } from '../../../base/stdx/index.js';
-import { EntryKind, type Message } from '../../../raft/index.js';
-import type { PeerNotice } from '../../server/index.js';
-import { MessageStreamReader } from './message-stream.js';
-import { writeMessage, writeNotice } from './write-message.js';
+import { concatBytes, PieceWriter } from '../../../base/stdx/index.ts';
+import { EntryKind, type Message } from '../../../raft/index.ts';
+import type { PeerNotice } from '../../server/index.ts';
+import { MessageStreamReader } from './message-stream.ts';
+import { writeMessage, writeNotice } from './write-message.ts';
 
 const ENVELOPE = { from: 2n ** 64n - 1n, to: 2n };
 const ENTRIES = [{ kind: EntryKind.NORMAL, data: Uint8Array.of(1, 2, 3) }];

@@ -1,6 +1,6 @@
 /** The JSON of etcd's peer request for a key hash, and of its response. */
-import { decodeUtf8, encodeUtf8 } from '../../../base/stdx/index.js';
-import type { StateHash } from '../../../rpc/wire/index.js';
+import { decodeUtf8, encodeUtf8 } from '../../../base/stdx/index.ts';
+import type { StateHash } from '../../../rpc/wire/index.ts';
 
 function parsed(bytes: Uint8Array): Record<string, unknown> | undefined {
   try {

@@ -1,6 +1,6 @@
 /** The parts of peer port requests and responses that the network needs. */
-import type { BodyWriter, BytesWriter, HttpRequest, HttpResponse } from '../../../base/platform/index.js';
-import { concatBytes } from '../../../base/stdx/index.js';
+import type { BodyWriter, BytesWriter, HttpRequest, HttpResponse } from '../../../base/platform/index.ts';
+import { concatBytes } from '../../../base/stdx/index.ts';
 
 export type IncomingRequest = Pick<HttpRequest, 'method' | 'path' | 'header' | 'readBody' | 'onGone'>;
 

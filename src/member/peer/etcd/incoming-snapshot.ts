@@ -1,17 +1,17 @@
 /**
  * Receives one snapshot. Data that arrives during a write is buffered, and the sender is paused when there is too much.
  */
-import type { BodyFlow } from '../../../base/platform/index.js';
-import { MalformedError } from '../../../base/stdx/index.js';
-import type { SnapshotMessage } from '../../../raft/index.js';
-import type { SnapshotWriter } from '../../server/index.js';
-import { refusal, responseHeaders } from './admission.js';
-import { ArrivedBytes } from './arrived-bytes.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import type { IncomingRequest, Respond } from './incoming-request.js';
-import { SNAPSHOT_HEAD_BYTES_MAX, SNAPSHOT_WAITING_BYTES } from './limits.js';
-import { readMessage } from './read-message.js';
-import { LENGTH_BYTES } from './write-message.js';
+import type { BodyFlow } from '../../../base/platform/index.ts';
+import { MalformedError } from '../../../base/stdx/index.ts';
+import type { SnapshotMessage } from '../../../raft/index.ts';
+import type { SnapshotWriter } from '../../server/index.ts';
+import { refusal, responseHeaders } from './admission.ts';
+import { ArrivedBytes } from './arrived-bytes.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import type { IncomingRequest, Respond } from './incoming-request.ts';
+import { SNAPSHOT_HEAD_BYTES_MAX, SNAPSHOT_WAITING_BYTES } from './limits.ts';
+import { readMessage } from './read-message.ts';
+import { LENGTH_BYTES } from './write-message.ts';
 
 export type SnapshotEnvironment = Pick<EtcdPeerEnvironment, 'self' | 'version' | 'clock' | 'log'>;
 

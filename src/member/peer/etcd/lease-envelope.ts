@@ -1,5 +1,5 @@
 /** A lease TTL request or response is wrapped as the only field of another message. */
-import { ByteReader, ByteWriter, EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { ByteReader, ByteWriter, EMPTY_BYTES } from '../../../base/stdx/index.ts';
 
 export function wrapped(message: Uint8Array): Uint8Array {
   const out = new ByteWriter(message.length + 8);

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { HttpWeb } from '../../../../tests/support/fixtures/peer/http-web.js';
-import { RecordingLog, randomOf } from '../../../../tests/support/fixtures/peer/recorders.js';
-import type { OutgoingRequest } from '../../../base/platform/index.js';
-import { decodeLossless } from '../../../base/stdx/index.js';
-import { LeaseRenewals } from '../../../rpc/wire/index.js';
-import { NOT_RENEWED } from '../../server/index.js';
-import { RENEWALS_PER_BATCH_MAX } from '../limits.js';
-import { EtcdPeerNetwork } from './etcd-peer-network.js';
-import { RENEWALS_PATH } from './renew-batch.js';
-import { Requests } from './requests.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { HttpWeb } from '../../../../tests/support/fixtures/peer/http-web.ts';
+import { RecordingLog, randomOf } from '../../../../tests/support/fixtures/peer/recorders.ts';
+import type { OutgoingRequest } from '../../../base/platform/index.ts';
+import { decodeLossless } from '../../../base/stdx/index.ts';
+import { LeaseRenewals } from '../../../rpc/wire/index.ts';
+import { NOT_RENEWED } from '../../server/index.ts';
+import { RENEWALS_PER_BATCH_MAX } from '../limits.ts';
+import { EtcdPeerNetwork } from './etcd-peer-network.ts';
+import { RENEWALS_PATH } from './renew-batch.ts';
+import { Requests } from './requests.ts';
 
 const [FOLLOWER, QUOIN, ETCD] = [1n, 2n, 3n];
 /** The leaders cannot renew this lease. Any other has its ID as its TTL. */

@@ -2,17 +2,17 @@
  * Forwards clients' lease requests to the leader, on connections that Raft does not use. Renewals go in batches if the
  * leader has announced that it takes them.
  */
-import type { HttpCaller } from '../../../base/platform/index.js';
-import { LeaseRenewals, LeaseRenewalTtls } from '../../../rpc/wire/index.js';
-import type { LeaseForwarder, LeaseTimeToLive } from '../../server/index.js';
-import { CALL_TIMEOUT_FACTOR } from '../limits.js';
-import { RenewalBatches } from '../renewal-batches.js';
-import { incarnationHeaders } from './admission.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import type { EtcdLinks } from './etcd-links.js';
-import { decoded, LeaseRequests, NOT_FOUND, type Post } from './lease-requests.js';
-import { RENEWALS_PATH } from './renew-batch.js';
-import { Requests, type ResponseDone } from './requests.js';
+import type { HttpCaller } from '../../../base/platform/index.ts';
+import { LeaseRenewals, LeaseRenewalTtls } from '../../../rpc/wire/index.ts';
+import type { LeaseForwarder, LeaseTimeToLive } from '../../server/index.ts';
+import { CALL_TIMEOUT_FACTOR } from '../limits.ts';
+import { RenewalBatches } from '../renewal-batches.ts';
+import { incarnationHeaders } from './admission.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import type { EtcdLinks } from './etcd-links.ts';
+import { decoded, LeaseRequests, NOT_FOUND, type Post } from './lease-requests.ts';
+import { RENEWALS_PATH } from './renew-batch.ts';
+import { Requests, type ResponseDone } from './requests.ts';
 
 type Renewed = (ttls: readonly number[] | undefined) => void;
 

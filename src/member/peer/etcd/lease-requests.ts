@@ -1,15 +1,15 @@
 /** etcd's peer requests about leases, each for a single lease. */
 
-import { MalformedError } from '../../../base/stdx/index.js';
+import { MalformedError } from '../../../base/stdx/index.ts';
 import {
   decodeTimeToLive,
   LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
   LeaseTimeToLiveRequest,
-} from '../../../rpc/wire/index.js';
-import { type LeaseForwarder, type LeaseTimeToLive, NOT_RENEWED } from '../../server/index.js';
-import { unwrapped, wrapped } from './lease-envelope.js';
-import type { WholeResponse } from './requests.js';
+} from '../../../rpc/wire/index.ts';
+import { type LeaseForwarder, type LeaseTimeToLive, NOT_RENEWED } from '../../server/index.ts';
+import { unwrapped, wrapped } from './lease-envelope.ts';
+import type { WholeResponse } from './requests.ts';
 
 const OK = 200;
 export const NOT_FOUND = 404;

@@ -1,5 +1,5 @@
 /** The constants of etcd's Raft messages. */
-import { encodeUtf8, MalformedError, putUint32BE, readUint32BE } from '../../../base/stdx/index.js';
+import { encodeUtf8, MalformedError, putUint32BE, readUint32BE } from '../../../base/stdx/index.ts';
 
 export const Type = {
   PROP: 2,

@@ -2,12 +2,12 @@
  * The `message` stream carries each message after its length in 8 bytes. When it is idle, a heartbeat without sender or
  * receiver serves as a keepalive.
  */
-import type { Message } from '../../../raft/index.js';
-import type { PeerNotice } from '../../server/index.js';
-import { ArrivedBytes } from './arrived-bytes.js';
-import { FRAME_BYTES_MAX } from './limits.js';
-import { readMessage } from './read-message.js';
-import { LENGTH_BYTES } from './write-message.js';
+import type { Message } from '../../../raft/index.ts';
+import type { PeerNotice } from '../../server/index.ts';
+import { ArrivedBytes } from './arrived-bytes.ts';
+import { FRAME_BYTES_MAX } from './limits.ts';
+import { readMessage } from './read-message.ts';
+import { LENGTH_BYTES } from './write-message.ts';
 
 /** The keepalive frame: its length and its type, which is 8. */
 export const MESSAGE_KEEPALIVE = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 2, 8, 8);

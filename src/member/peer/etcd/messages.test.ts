@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { randomMessages } from '../../../../tests/support/fixtures/peer/etcd-messages.js';
+import { randomMessages } from '../../../../tests/support/fixtures/peer/etcd-messages.ts';
 import {
   AssertionError,
   ByteReader,
@@ -9,10 +9,10 @@ import {
   MalformedError,
   PieceWriter,
   Prng,
-} from '../../../base/stdx/index.js';
-import { EMPTY_CONF_STATE, EntryKind, type Message } from '../../../raft/index.js';
-import { readMessage } from './read-message.js';
-import { writeMessage } from './write-message.js';
+} from '../../../base/stdx/index.ts';
+import { EMPTY_CONF_STATE, EntryKind, type Message } from '../../../raft/index.ts';
+import { readMessage } from './read-message.ts';
+import { writeMessage } from './write-message.ts';
 
 function decode(bytes: Uint8Array): Message | undefined {
   return readMessage(new ByteReader(bytes));

@@ -2,16 +2,16 @@
  * Sends one snapshot to a peer. The request body is the length of the Raft message in 8 bytes, the message, and then
  * the snapshot data. The peer confirms receipt with 204 No Content.
  */
-import type { HttpCall, Timer } from '../../../base/platform/index.js';
-import { copyOf, PieceWriter } from '../../../base/stdx/index.js';
-import type { SnapshotMessage } from '../../../raft/index.js';
-import type { RepairSnapshotMessage, SnapshotReader } from '../../server/index.js';
-import { SNAPSHOT_FINISH_MS, SNAPSHOT_STALL_FACTOR } from '../limits.js';
-import { requestHeaders } from './admission.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import { RefusalText } from './refusal-text.js';
-import { REPAIR_SNAPSHOT_PATH } from './repair-messages.js';
-import { writeMessage } from './write-message.js';
+import type { HttpCall, Timer } from '../../../base/platform/index.ts';
+import { copyOf, PieceWriter } from '../../../base/stdx/index.ts';
+import type { SnapshotMessage } from '../../../raft/index.ts';
+import type { RepairSnapshotMessage, SnapshotReader } from '../../server/index.ts';
+import { SNAPSHOT_FINISH_MS, SNAPSHOT_STALL_FACTOR } from '../limits.ts';
+import { requestHeaders } from './admission.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import { RefusalText } from './refusal-text.ts';
+import { REPAIR_SNAPSHOT_PATH } from './repair-messages.ts';
+import { writeMessage } from './write-message.ts';
 
 const NO_CONTENT = 204;
 

@@ -1,12 +1,12 @@
 /** Requests to peer ports that need no peer network, so that a process can make them before it is a member. */
 
-import type { HttpClientResponse, OutgoingRequest } from '../../../base/platform/index.js';
-import { concatBytes, decodeUtf8, EMPTY_BYTES, must, PieceWriter } from '../../../base/stdx/index.js';
-import type { PeerClient, SendProposal } from '../../lifecycle/index.js';
-import { MIN_CLUSTER_VERSION } from './admission.js';
-import { DIAL_MS } from './limits.js';
-import { type RequestLimits, type RequestPorts, Requests, type WholeResponse } from './requests.js';
-import { writeMessage } from './write-message.js';
+import type { HttpClientResponse, OutgoingRequest } from '../../../base/platform/index.ts';
+import { concatBytes, decodeUtf8, EMPTY_BYTES, must, PieceWriter } from '../../../base/stdx/index.ts';
+import type { PeerClient, SendProposal } from '../../lifecycle/index.ts';
+import { MIN_CLUSTER_VERSION } from './admission.ts';
+import { DIAL_MS } from './limits.ts';
+import { type RequestLimits, type RequestPorts, Requests, type WholeResponse } from './requests.ts';
+import { writeMessage } from './write-message.ts';
 
 const NO_CONTENT = 204;
 

@@ -1,15 +1,15 @@
 /** Sends peer requests about members, versions and hashes. */
 
-import { decodeUtf8, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { Reason, type StateHash } from '../../../rpc/wire/index.js';
-import type { EntryDigest, MemberRequests, MemberVersions, PromotionOutcome } from '../../server/index.js';
-import { CALL_TIMEOUT_FACTOR } from '../limits.js';
-import { incarnationHeaders } from './admission.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import { hashOf, hashRequest } from './hash-json.js';
-import { HASH_MS, PROMOTION_MS, URGENT_BEHIND_MAX } from './limits.js';
-import { ENTRY_PATH } from './request-handlers.js';
-import type { WholeResponse } from './requests.js';
+import { decodeUtf8, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { Reason, type StateHash } from '../../../rpc/wire/index.ts';
+import type { EntryDigest, MemberRequests, MemberVersions, PromotionOutcome } from '../../server/index.ts';
+import { CALL_TIMEOUT_FACTOR } from '../limits.ts';
+import { incarnationHeaders } from './admission.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import { hashOf, hashRequest } from './hash-json.ts';
+import { HASH_MS, PROMOTION_MS, URGENT_BEHIND_MAX } from './limits.ts';
+import { ENTRY_PATH } from './request-handlers.ts';
+import type { WholeResponse } from './requests.ts';
 
 const OK = 200;
 const NOT_FOUND = 404;

@@ -1,12 +1,12 @@
 /** Posts each message as a separate request to a peer that has no stream open. */
 
-import { concatBytes, PieceWriter } from '../../../base/stdx/index.js';
-import type { Message } from '../../../raft/index.js';
-import { requestHeaders } from './admission.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import { DIAL_MS, POSTS_MAX, POSTS_WAITING_MAX } from './limits.js';
-import type { ResponseDone } from './requests.js';
-import { writeMessage } from './write-message.js';
+import { concatBytes, PieceWriter } from '../../../base/stdx/index.ts';
+import type { Message } from '../../../raft/index.ts';
+import { requestHeaders } from './admission.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import { DIAL_MS, POSTS_MAX, POSTS_WAITING_MAX } from './limits.ts';
+import type { ResponseDone } from './requests.ts';
+import { writeMessage } from './write-message.ts';
 
 const NO_CONTENT = 204;
 

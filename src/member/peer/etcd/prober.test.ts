@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import type { OutgoingRequest } from '../../../base/platform/index.js';
-import { BUSY_LINK_BYTES, PROBE_BYTES } from './detour/limits.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import { PROBE_MS } from './limits.js';
-import { Prober } from './prober.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import type { OutgoingRequest } from '../../../base/platform/index.ts';
+import { BUSY_LINK_BYTES, PROBE_BYTES } from './detour/limits.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import { PROBE_MS } from './limits.ts';
+import { Prober } from './prober.ts';
 
 test('the periodic probe is large only while the link is quiet', () => {
   const clock = new ManualClock();

@@ -1,10 +1,10 @@
 /** Periodically measures a peer's response time. */
-import { type OutgoingRequest, setAlignedTimer, type Timer } from '../../../base/platform/index.js';
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { PROBE_HEADER, requestHeaders } from './admission.js';
-import { BUSY_LINK_BYTES, PROBE_BYTES } from './detour/limits.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import { PROBE_MS } from './limits.js';
+import { type OutgoingRequest, setAlignedTimer, type Timer } from '../../../base/platform/index.ts';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { PROBE_HEADER, requestHeaders } from './admission.ts';
+import { BUSY_LINK_BYTES, PROBE_BYTES } from './detour/limits.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import { PROBE_MS } from './limits.ts';
 
 export const PROBE_PATH = '/raft/probing';
 export const PROBE_BODY = new Uint8Array(PROBE_BYTES);

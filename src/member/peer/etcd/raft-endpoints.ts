@@ -1,5 +1,5 @@
 /** Serves the peer endpoints under `/raft`, which open streams and accept messages. */
-import { ByteReader, MalformedError } from '../../../base/stdx/index.js';
+import { ByteReader, MalformedError } from '../../../base/stdx/index.ts';
 import {
   announcedUrls,
   clusterRefusal,
@@ -14,17 +14,17 @@ import {
   responseHeaders,
   streamRefusal,
   wrongMethod,
-} from './admission.js';
-import { KEY_HEADER, VIA_HEADER } from './detour/relayed-requests.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import type { EtcdLinks } from './etcd-links.js';
-import { type IncomingRequest, type Respond, readWhole } from './incoming-request.js';
-import { POSTED_BYTES_MAX } from './limits.js';
-import { PROBE_BODY } from './prober.js';
-import { readMessage } from './read-message.js';
-import { RENEWALS_FEATURE } from './renew-batch.js';
-import { StreamSender } from './stream-sender.js';
-import { utcTime } from './utc-time.js';
+} from './admission.ts';
+import { KEY_HEADER, VIA_HEADER } from './detour/relayed-requests.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import type { EtcdLinks } from './etcd-links.ts';
+import { type IncomingRequest, type Respond, readWhole } from './incoming-request.ts';
+import { POSTED_BYTES_MAX } from './limits.ts';
+import { PROBE_BODY } from './prober.ts';
+import { readMessage } from './read-message.ts';
+import { RENEWALS_FEATURE } from './renew-batch.ts';
+import { StreamSender } from './stream-sender.ts';
+import { utcTime } from './utc-time.ts';
 
 const STREAM_PATH = /^\/raft\/stream\/(msgapp|message)\/([^/]*)$/;
 

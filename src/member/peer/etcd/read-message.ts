@@ -1,12 +1,12 @@
 /** Decodes Raft messages from any version of etcd. See `write-message.ts` for the format. */
 
-import { type ByteReader, EMPTY_BYTES, equalBytes, MalformedError } from '../../../base/stdx/index.js';
-import { type Entry, type Message, NOBODY } from '../../../raft/index.js';
-import { HANDOVER_REASONS, HEALTH_STATES, type PeerNotice } from '../../server/index.js';
-import { readEntry, readNumber } from './entry-codec.js';
-import { ENTRIES_MAX } from './limits.js';
-import { CAMPAIGN_TRANSFER, contextOf, ENTRIES, NOTICE_TYPES, Type } from './message-format.js';
-import { readSnapshot } from './snapshot-codec.js';
+import { type ByteReader, EMPTY_BYTES, equalBytes, MalformedError } from '../../../base/stdx/index.ts';
+import { type Entry, type Message, NOBODY } from '../../../raft/index.ts';
+import { HANDOVER_REASONS, HEALTH_STATES, type PeerNotice } from '../../server/index.ts';
+import { readEntry, readNumber } from './entry-codec.ts';
+import { ENTRIES_MAX } from './limits.ts';
+import { CAMPAIGN_TRANSFER, contextOf, ENTRIES, NOTICE_TYPES, Type } from './message-format.ts';
+import { readSnapshot } from './snapshot-codec.ts';
 
 const MAX_SAFE = BigInt(Number.MAX_SAFE_INTEGER);
 

@@ -1,6 +1,6 @@
 /** Collects the text of an error response. */
-import { concatBytes, decodeUtf8 } from '../../../base/stdx/index.js';
-import { REFUSAL_BYTES_MAX } from './limits.js';
+import { concatBytes, decodeUtf8 } from '../../../base/stdx/index.ts';
+import { REFUSAL_BYTES_MAX } from './limits.ts';
 
 export class RefusalText {
   readonly #chunks: Uint8Array[] = [];

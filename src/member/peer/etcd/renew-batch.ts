@@ -1,7 +1,7 @@
 /** The leader's side of a batch of renewals. */
-import type { Clock, Timer } from '../../../base/platform/index.js';
-import { type LeaseResponder, NOT_RENEWED } from '../../server/index.js';
-import { BATCH_REST_MS } from './limits.js';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
+import { type LeaseResponder, NOT_RENEWED } from '../../server/index.ts';
+import { BATCH_REST_MS } from './limits.ts';
 
 /** The request is a `LeaseRenewals`, and the response a `LeaseRenewalTtls`. */
 export const RENEWALS_PATH = '/quoin/renewals';

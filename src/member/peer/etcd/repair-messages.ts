@@ -1,8 +1,8 @@
 /** The paths and JSON bodies with which Quoin members repair one another. etcd responds to these paths with 404. */
 
-import { decodeUtf8, encodeUtf8, MalformedError } from '../../../base/stdx/index.js';
-import { isLogOutline, type PeerStatus, type RepairRequest } from '../../server/index.js';
-import { idOf } from './admission.js';
+import { decodeUtf8, encodeUtf8, MalformedError } from '../../../base/stdx/index.ts';
+import { isLogOutline, type PeerStatus, type RepairRequest } from '../../server/index.ts';
+import { idOf } from './admission.ts';
 
 export const STATUS_PATH = '/quoin/status';
 export const REPAIR_PATH = '/quoin/repair';

@@ -1,7 +1,7 @@
 /** The peer port of a member that is being repaired. It takes snapshots for the repair, and no message of Raft. */
-import type { Clock, HttpCaller, LogSink } from '../../../base/platform/index.js';
-import { decodeUtf8, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.js';
-import { API_VERSION } from '../../../rpc/wire/index.js';
+import type { Clock, HttpCaller, LogSink } from '../../../base/platform/index.ts';
+import { decodeUtf8, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.ts';
+import { API_VERSION } from '../../../rpc/wire/index.ts';
 import type {
   MemberIncarnation,
   PeerStatus,
@@ -9,9 +9,9 @@ import type {
   RepairRequest,
   RepairSnapshotMessage,
   SnapshotWriter,
-} from '../../server/index.js';
-import { CALL_TIMEOUT_FACTOR } from '../limits.js';
-import { PeerLog } from '../peer-log.js';
+} from '../../server/index.ts';
+import { CALL_TIMEOUT_FACTOR } from '../limits.ts';
+import { PeerLog } from '../peer-log.ts';
 import {
   announcedUrls,
   idOf,
@@ -19,18 +19,18 @@ import {
   incarnationIn,
   otherIncarnationText,
   refusal,
-} from './admission.js';
-import type { EtcdSelf } from './environment.js';
-import type { IncomingRequest, Respond } from './incoming-request.js';
-import { IncomingSnapshot, type SnapshotEnvironment } from './incoming-snapshot.js';
+} from './admission.ts';
+import type { EtcdSelf } from './environment.ts';
+import type { IncomingRequest, Respond } from './incoming-request.ts';
+import { IncomingSnapshot, type SnapshotEnvironment } from './incoming-snapshot.ts';
 import {
   decodeStatus,
   encodeRepairJson,
   REPAIR_PATH,
   REPAIR_SNAPSHOT_PATH,
   STATUS_PATH,
-} from './repair-messages.js';
-import { Requests, type WholeResponse } from './requests.js';
+} from './repair-messages.ts';
+import { Requests, type WholeResponse } from './requests.ts';
 
 export interface RepairPeerNetworkOptions {
   readonly self: Omit<EtcdSelf, 'peerUrls'>;

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ByteReader, concatBytes, PieceWriter } from '../../../base/stdx/index.js';
-import type { AppendMessage, Message } from '../../../raft/index.js';
-import { AppendStreamReader, AppendStreamWriter } from './append-stream.js';
-import { MessageStreamReader } from './message-stream.js';
-import { readMessage } from './read-message.js';
-import { writeMessage } from './write-message.js';
+import { ByteReader, concatBytes, PieceWriter } from '../../../base/stdx/index.ts';
+import type { AppendMessage, Message } from '../../../raft/index.ts';
+import { AppendStreamReader, AppendStreamWriter } from './append-stream.ts';
+import { MessageStreamReader } from './message-stream.ts';
+import { readMessage } from './read-message.ts';
+import { writeMessage } from './write-message.ts';
 
 /** Holds a folder for each version, with `N.c2s` and `N.s2c` for each connection: what was sent, and what came back. */
 const RECORDED = process.env['QUOIN_ETCD_PEER'] ?? '';

@@ -1,6 +1,6 @@
 /** Serves peer requests about leases, members, versions, hashes and repairs. */
 
-import { joinPieces, MalformedError } from '../../../base/stdx/index.js';
+import { joinPieces, MalformedError } from '../../../base/stdx/index.ts';
 import {
   LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
@@ -12,17 +12,17 @@ import {
   type Refusal,
   ResponseHeader,
   type StateHash,
-} from '../../../rpc/wire/index.js';
-import type { LeaseResponder, MemberResponder, RepairResponder } from '../../server/index.js';
-import { RENEWALS_PER_BATCH_MAX } from '../limits.js';
-import { idOf, incarnationRefusal, refusal, responseHeaders, wrongMethod } from './admission.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import { hashResponse, revisionAsked } from './hash-json.js';
-import { type IncomingRequest, type PeerResponse, type Respond, readWhole } from './incoming-request.js';
-import { unwrapped, wrapped } from './lease-envelope.js';
-import { REQUEST_BYTES_MAX } from './limits.js';
-import { RENEWALS_PATH, renewBatch } from './renew-batch.js';
-import { decodeRepairRequest, encodeRepairJson, REPAIR_PATH, STATUS_PATH } from './repair-messages.js';
+} from '../../../rpc/wire/index.ts';
+import type { LeaseResponder, MemberResponder, RepairResponder } from '../../server/index.ts';
+import { RENEWALS_PER_BATCH_MAX } from '../limits.ts';
+import { idOf, incarnationRefusal, refusal, responseHeaders, wrongMethod } from './admission.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import { hashResponse, revisionAsked } from './hash-json.ts';
+import { type IncomingRequest, type PeerResponse, type Respond, readWhole } from './incoming-request.ts';
+import { unwrapped, wrapped } from './lease-envelope.ts';
+import { REQUEST_BYTES_MAX } from './limits.ts';
+import { RENEWALS_PATH, renewBatch } from './renew-batch.ts';
+import { decodeRepairRequest, encodeRepairJson, REPAIR_PATH, STATUS_PATH } from './repair-messages.ts';
 
 /** The cluster information that the responses need. */
 export interface ClusterView {

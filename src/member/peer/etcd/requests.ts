@@ -1,8 +1,8 @@
 /** Short requests to peers whose responses are read in one piece. */
-import type { Clock, HttpCall, HttpCaller, OutgoingRequest, Timer } from '../../../base/platform/index.js';
-import { concatBytes } from '../../../base/stdx/index.js';
-import { CALL_RESPONSE_BYTES_MAX } from '../limits.js';
-import { RESPONSE_MS } from './limits.js';
+import type { Clock, HttpCall, HttpCaller, OutgoingRequest, Timer } from '../../../base/platform/index.ts';
+import { concatBytes } from '../../../base/stdx/index.ts';
+import { CALL_RESPONSE_BYTES_MAX } from '../limits.ts';
+import { RESPONSE_MS } from './limits.ts';
 
 export interface WholeResponse {
   readonly status: number;

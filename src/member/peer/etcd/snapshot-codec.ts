@@ -1,9 +1,9 @@
 /** Encodes Raft snapshots as etcd does: `Snapshot {1 data, 2 metadata {1 configuration, 2 index, 3 term}}`. */
 
-import { assert, ByteReader, type ByteWriter, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { type ConfState, EMPTY_CONF_STATE, type Snapshot } from '../../../raft/index.js';
-import { beginLength, endLength } from '../../../rpc/wire/index.js';
-import { readNumber } from './entry-codec.js';
+import { assert, ByteReader, type ByteWriter, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { type ConfState, EMPTY_CONF_STATE, type Snapshot } from '../../../raft/index.ts';
+import { beginLength, endLength } from '../../../rpc/wire/index.ts';
+import { readNumber } from './entry-codec.ts';
 
 function writeIds(out: ByteWriter, field: number, ids: readonly bigint[]): void {
   for (const id of ids) {

@@ -1,11 +1,11 @@
 /** Tracks incoming and outgoing snapshots. */
-import type { SnapshotMessage } from '../../../raft/index.js';
-import type { PeerReceiver, SnapshotReader, SnapshotWriter } from '../../server/index.js';
-import { idOf, type Members, messageRefusal, refusal, wrongMethod } from './admission.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import type { IncomingRequest, Respond } from './incoming-request.js';
-import { IncomingSnapshot, type IncomingSnapshotOwner } from './incoming-snapshot.js';
-import { OutgoingSnapshot } from './outgoing-snapshot.js';
+import type { SnapshotMessage } from '../../../raft/index.ts';
+import type { PeerReceiver, SnapshotReader, SnapshotWriter } from '../../server/index.ts';
+import { idOf, type Members, messageRefusal, refusal, wrongMethod } from './admission.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import type { IncomingRequest, Respond } from './incoming-request.ts';
+import { IncomingSnapshot, type IncomingSnapshotOwner } from './incoming-snapshot.ts';
+import { OutgoingSnapshot } from './outgoing-snapshot.ts';
 
 export class SnapshotTransfers implements IncomingSnapshotOwner {
   readonly #env: EtcdPeerEnvironment;

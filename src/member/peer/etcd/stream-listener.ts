@@ -2,12 +2,12 @@
  * Reads one stream from a peer. The stream is the endless response to a request, which is retried at each of the peer's
  * URLs in turn whenever the stream is lost.
  */
-import type { HttpCall, Timer } from '../../../base/platform/index.js';
-import { MalformedError } from '../../../base/stdx/index.js';
-import type { Message } from '../../../raft/index.js';
-import { DEFAULT_LEADER_PRIORITY, type PeerNotice } from '../../server/index.js';
-import { REFUSED_RETRY_MS } from '../limits.js';
-import { ReconnectDelay } from '../reconnect-delay.js';
+import type { HttpCall, Timer } from '../../../base/platform/index.ts';
+import { MalformedError } from '../../../base/stdx/index.ts';
+import type { Message } from '../../../raft/index.ts';
+import { DEFAULT_LEADER_PRIORITY, type PeerNotice } from '../../server/index.ts';
+import { REFUSED_RETRY_MS } from '../limits.ts';
+import { ReconnectDelay } from '../reconnect-delay.ts';
 import {
   DETOURS_FEATURE,
   FAILOVER_FEATURE,
@@ -24,14 +24,14 @@ import {
   requestHeaders,
   SHARED_LEAVES_FEATURE,
   STALLS_FEATURE,
-} from './admission.js';
-import { AppendStreamReader } from './append-stream.js';
-import { KEY_HEADER } from './detour/relayed-requests.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import { DIAL_MS, DOUBT_MS, KEEPALIVE_INTERVAL_MS, RESPONSE_MS, SILENCE_MS } from './limits.js';
-import { MessageStreamReader } from './message-stream.js';
-import { RefusalText } from './refusal-text.js';
-import type { StreamKind } from './stream-sender.js';
+} from './admission.ts';
+import { AppendStreamReader } from './append-stream.ts';
+import { KEY_HEADER } from './detour/relayed-requests.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import { DIAL_MS, DOUBT_MS, KEEPALIVE_INTERVAL_MS, RESPONSE_MS, SILENCE_MS } from './limits.ts';
+import { MessageStreamReader } from './message-stream.ts';
+import { RefusalText } from './refusal-text.ts';
+import type { StreamKind } from './stream-sender.ts';
 
 export interface ListenerOwner {
   /** Returns the peer's current URLs in order of preference. */

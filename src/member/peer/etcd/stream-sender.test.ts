@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import type { BytesWriter } from '../../../base/platform/index.js';
-import type { Message } from '../../../raft/index.js';
-import { PeerCounterTable } from '../peer-counters.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import { BUSY_ACCEPTED_APPENDS, KEEPALIVE_INTERVAL_MS } from './limits.js';
-import { StreamSender } from './stream-sender.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import type { BytesWriter } from '../../../base/platform/index.ts';
+import type { Message } from '../../../raft/index.ts';
+import { PeerCounterTable } from '../peer-counters.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import { BUSY_ACCEPTED_APPENDS, KEEPALIVE_INTERVAL_MS } from './limits.ts';
+import { StreamSender } from './stream-sender.ts';
 
 const ENDS = { from: 2n, to: 1n };
 const ALIVE: Message = { kind: 'heartbeat-response', ...ENDS, term: 1, readRound: 0 };

@@ -1,15 +1,15 @@
 /** Writes a stream that a peer reads. The messages of one event-loop iteration are sent together. */
-import { type BytesWriter, setAlignedTimer, type Timer } from '../../../base/platform/index.js';
-import { PieceWriter } from '../../../base/stdx/index.js';
-import type { AppendMessage, AppendResponseMessage, Message } from '../../../raft/index.js';
-import type { Flushable } from '../../../rpc/transport/index.js';
-import type { PeerNotice } from '../../server/index.js';
-import { APPEND_SIGN_OF_LIFE, AppendStreamWriter } from './append-stream.js';
-import { CommitNotifier } from './commit-notifier.js';
-import type { EtcdPeerEnvironment } from './environment.js';
-import { BUSY_ACCEPTED_APPENDS, KEEPALIVE_INTERVAL_MS, STALL_MS, STREAM_QUEUE_BYTES_MAX } from './limits.js';
-import { MESSAGE_KEEPALIVE } from './message-stream.js';
-import { writeMessage, writeNotice } from './write-message.js';
+import { type BytesWriter, setAlignedTimer, type Timer } from '../../../base/platform/index.ts';
+import { PieceWriter } from '../../../base/stdx/index.ts';
+import type { AppendMessage, AppendResponseMessage, Message } from '../../../raft/index.ts';
+import type { Flushable } from '../../../rpc/transport/index.ts';
+import type { PeerNotice } from '../../server/index.ts';
+import { APPEND_SIGN_OF_LIFE, AppendStreamWriter } from './append-stream.ts';
+import { CommitNotifier } from './commit-notifier.ts';
+import type { EtcdPeerEnvironment } from './environment.ts';
+import { BUSY_ACCEPTED_APPENDS, KEEPALIVE_INTERVAL_MS, STALL_MS, STREAM_QUEUE_BYTES_MAX } from './limits.ts';
+import { MESSAGE_KEEPALIVE } from './message-stream.ts';
+import { writeMessage, writeNotice } from './write-message.ts';
 
 /** `msgapp` carries only appends. `message` carries everything else, and appends while `msgapp` is down. */
 export type StreamKind = 'msgapp' | 'message';

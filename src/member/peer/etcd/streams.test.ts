@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { entriesAfter, randomMessages } from '../../../../tests/support/fixtures/peer/etcd-messages.js';
-import { concatBytes, MalformedError, PieceWriter, Prng } from '../../../base/stdx/index.js';
-import type { AppendMessage, Message } from '../../../raft/index.js';
-import { APPEND_SIGN_OF_LIFE, AppendStreamReader, AppendStreamWriter } from './append-stream.js';
-import { MESSAGE_KEEPALIVE, MessageStreamReader } from './message-stream.js';
-import { writeMessage } from './write-message.js';
+import { entriesAfter, randomMessages } from '../../../../tests/support/fixtures/peer/etcd-messages.ts';
+import { concatBytes, MalformedError, PieceWriter, Prng } from '../../../base/stdx/index.ts';
+import type { AppendMessage, Message } from '../../../raft/index.ts';
+import { APPEND_SIGN_OF_LIFE, AppendStreamReader, AppendStreamWriter } from './append-stream.ts';
+import { MESSAGE_KEEPALIVE, MessageStreamReader } from './message-stream.ts';
+import { writeMessage } from './write-message.ts';
 
 const SEED = Number(process.env['RAFT_MESSAGE_SEED'] ?? 1);
 const FROM = 1n;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import { utcTime } from './utc-time.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { utcTime } from './utc-time.ts';
 
 test('a moment is written as JavaScript writes it', () => {
   const prng = new Prng(1);

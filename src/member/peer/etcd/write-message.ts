@@ -11,7 +11,7 @@ import {
   putUint32BE,
   unreachable,
   varintLength,
-} from '../../../base/stdx/index.js';
+} from '../../../base/stdx/index.ts';
 import {
   type Entry,
   EntryKind,
@@ -19,11 +19,11 @@ import {
   type HeartbeatResponseMessage,
   type Message,
   type ProposedEntry,
-} from '../../../raft/index.js';
-import { HANDOVER_REASONS, HEALTH_STATES, type PeerNotice } from '../../server/index.js';
-import { entryLength, writeEntry } from './entry-codec.js';
-import { CAMPAIGN_TRANSFER, contextBytes, ENTRIES, NOTICE_TYPES, Type } from './message-format.js';
-import { writeSnapshot } from './snapshot-codec.js';
+} from '../../../raft/index.ts';
+import { HANDOVER_REASONS, HEALTH_STATES, type PeerNotice } from '../../server/index.ts';
+import { entryLength, writeEntry } from './entry-codec.ts';
+import { CAMPAIGN_TRANSFER, contextBytes, ENTRIES, NOTICE_TYPES, Type } from './message-format.ts';
+import { writeSnapshot } from './snapshot-codec.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
 const UNPLACED = { term: 0, index: 0 };

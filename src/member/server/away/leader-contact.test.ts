@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Message, NOBODY } from '../../../raft/index.js';
-import { LeaderContact, type LeaderContactParts } from './leader-contact.js';
+import { type Message, NOBODY } from '../../../raft/index.ts';
+import { LeaderContact, type LeaderContactParts } from './leader-contact.ts';
 
 /** Member 1 of five, in term 2. Member 6 is a learner. */
 function setUp(role: string, voters = [1n, 2n, 3n, 4n, 5n]) {

@@ -2,10 +2,10 @@
  * Counts for how long a member has not heard from its leader, or a leader from a majority. It counts ticks and not the time,
  * because a member that was paused has not listened.
  */
-import { type Message, NOBODY, type NodeId, type RaftNode } from '../../../raft/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import type { ReadBarrier } from '../read-barrier.js';
-import { CUT_OFF_ELECTIONS, NO_LEADER_ELECTIONS, OVERDUE_HEARTBEATS } from './limits.js';
+import { type Message, NOBODY, type NodeId, type RaftNode } from '../../../raft/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import type { ReadBarrier } from '../read-barrier.ts';
+import { CUT_OFF_ELECTIONS, NO_LEADER_ELECTIONS, OVERDUE_HEARTBEATS } from './limits.ts';
 
 export interface LeaderContactOptions {
   readonly heartbeatMs: number;

@@ -1,5 +1,5 @@
 /** Recognizes the clients that are known to repeat a refused call at another member, and to resume their streams there. */
-import type { Requester } from '../waiter.js';
+import type { Requester } from '../waiter.ts';
 
 /** Our client puts its name after the user agent that a program has chosen. */
 const OWN_AGENT = /(?:^| )quoin(?:-grpc-proxy)?$/;

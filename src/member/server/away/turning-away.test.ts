@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requestTimeoutFor } from '../limits.js';
-import { TurningAway, type TurningAwayParts } from './turning-away.js';
+import { requestTimeoutFor } from '../limits.ts';
+import { TurningAway, type TurningAwayParts } from './turning-away.ts';
 
 const TIMEOUT_MS = requestTimeoutFor(1000);
 

@@ -4,19 +4,19 @@
  * `api/v3/turning-away.ts` refuses the calls.
  */
 
-import { durationText, type LogSink } from '../../../base/platform/index.js';
-import { NOBODY, type RaftNode } from '../../../raft/index.js';
-import { Reason, type Refusal } from '../../../rpc/wire/index.js';
-import type { Applier } from '../applier.js';
-import { requestTimeoutFor } from '../limits.js';
-import type { MemberCounters } from '../member-counters.js';
-import type { Proposals } from '../proposals.js';
-import type { ReadBarrier } from '../read-barrier.js';
-import type { DiskStalls } from '../stall/disk-stalls.js';
-import type { Requester } from '../waiter.js';
-import type { LeaderContact } from './leader-contact.js';
-import { RETURN_ELECTIONS } from './limits.js';
-import { movesOn, movesWatches } from './moving-clients.js';
+import { durationText, type LogSink } from '../../../base/platform/index.ts';
+import { NOBODY, type RaftNode } from '../../../raft/index.ts';
+import { Reason, type Refusal } from '../../../rpc/wire/index.ts';
+import type { Applier } from '../applier.ts';
+import { requestTimeoutFor } from '../limits.ts';
+import type { MemberCounters } from '../member-counters.ts';
+import type { Proposals } from '../proposals.ts';
+import type { ReadBarrier } from '../read-barrier.ts';
+import type { DiskStalls } from '../stall/disk-stalls.ts';
+import type { Requester } from '../waiter.ts';
+import type { LeaderContact } from './leader-contact.ts';
+import { RETURN_ELECTIONS } from './limits.ts';
+import { movesOn, movesWatches } from './moving-clients.ts';
 
 export interface TurningAwayParts {
   readonly node: Pick<RaftNode, 'role' | 'leader' | 'appliedIndex'>;

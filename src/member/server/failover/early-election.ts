@@ -5,13 +5,13 @@
  *
  * This only chooses when an ordinary pre-vote begins. If it fails, Raft's own timeout follows.
  */
-import type { Clock, LogSink, Timer } from '../../../base/platform/index.js';
-import { assert, must } from '../../../base/stdx/index.js';
-import { type Message, NOBODY, type NodeId, type RaftNode } from '../../../raft/index.js';
-import type { PeerNetwork } from '../peer-network.js';
-import type { DiskStalls } from '../stall/disk-stalls.js';
-import type { LeaderLostNotice } from './failover-network.js';
-import { POSTPONED_TIMEOUT_FACTOR, STRAGGLER_HEARTBEATS } from './limits.js';
+import type { Clock, LogSink, Timer } from '../../../base/platform/index.ts';
+import { assert, must } from '../../../base/stdx/index.ts';
+import { type Message, NOBODY, type NodeId, type RaftNode } from '../../../raft/index.ts';
+import type { PeerNetwork } from '../peer-network.ts';
+import type { DiskStalls } from '../stall/disk-stalls.ts';
+import type { LeaderLostNotice } from './failover-network.ts';
+import { POSTPONED_TIMEOUT_FACTOR, STRAGGLER_HEARTBEATS } from './limits.ts';
 
 export interface EarlyElectionOptions {
   readonly heartbeatMs: number;

@@ -1,5 +1,5 @@
 /** What failover needs from the peer network. It works only between members that have announced that they understand it. */
-import type { HandoverReason, Health } from '../handover/policy.js';
+import type { HandoverReason, Health } from '../handover/policy.ts';
 
 interface NoticeEnvelope {
   readonly from: bigint;

@@ -1,14 +1,14 @@
 /** Keeps a failing leader from reaching the clients. This connects the three parts (docs/decisions/0017-failover.md). */
-import type { Message } from '../../../raft/index.js';
-import type { AbandonedLocks } from '../abandoned-locks.js';
-import type { Handovers } from '../handover/handovers.js';
-import type { MemberOptions, MemberParts } from '../member-parts.js';
-import type { ReadBarrier } from '../read-barrier.js';
-import { EarlyElection, type EarlyElectionParts } from './early-election.js';
-import type { FailoverReceiver, PeerNotice } from './failover-network.js';
-import { ProposalRetries, type ProposalRetriesParts } from './proposal-retries.js';
-import { SeenBatches } from './seen-batches.js';
-import { StarvedLeader } from './starved-leader.js';
+import type { Message } from '../../../raft/index.ts';
+import type { AbandonedLocks } from '../abandoned-locks.ts';
+import type { Handovers } from '../handover/handovers.ts';
+import type { MemberOptions, MemberParts } from '../member-parts.ts';
+import type { ReadBarrier } from '../read-barrier.ts';
+import { EarlyElection, type EarlyElectionParts } from './early-election.ts';
+import type { FailoverReceiver, PeerNotice } from './failover-network.ts';
+import { ProposalRetries, type ProposalRetriesParts } from './proposal-retries.ts';
+import { SeenBatches } from './seen-batches.ts';
+import { StarvedLeader } from './starved-leader.ts';
 
 export type FailoverParts = EarlyElectionParts &
   ProposalRetriesParts &

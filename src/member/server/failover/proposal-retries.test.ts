@@ -1,15 +1,15 @@
 /** The rules that the simulator's clients do not reach. tests/simulated/sim/failover has the others. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { etcdEntries } from '../../../../tests/support/fixtures/server/entry-format.js';
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import type { BatchSerial } from '../../../raft/index.js';
-import { Reason, RequestKind } from '../../../rpc/wire/index.js';
-import { AbandonedRequests } from '../abandoned-requests.js';
-import { Proposals } from '../proposals.js';
-import { ProposalRetries, type ProposalRetriesParts } from './proposal-retries.js';
-import { SeenBatches } from './seen-batches.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { etcdEntries } from '../../../../tests/support/fixtures/server/entry-format.ts';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import type { BatchSerial } from '../../../raft/index.ts';
+import { Reason, RequestKind } from '../../../rpc/wire/index.ts';
+import { AbandonedRequests } from '../abandoned-requests.ts';
+import { Proposals } from '../proposals.ts';
+import { ProposalRetries, type ProposalRetriesParts } from './proposal-retries.ts';
+import { SeenBatches } from './seen-batches.ts';
 
 /** A leader of term 2 proposes what `add` queues, and then applies an entry of term 3 as a follower. */
 function loseWithLeader(

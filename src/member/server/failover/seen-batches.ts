@@ -2,7 +2,7 @@
  * Lets a leader drop the batches that a follower has sent again although they had arrived (docs/decisions/0025-a-broken-link.md).
  * Only one process ever leads in a term, so its memory is enough.
  */
-import type { ProposeMessage } from '../../../raft/index.js';
+import type { ProposeMessage } from '../../../raft/index.ts';
 
 export class SeenBatches {
   #term = 0;

@@ -2,8 +2,8 @@
  * Tells whether this process is starved: it is held up for much of the time, and not by its own work. A CPU limit, a noisy
  * neighbour and swapping all look like that. The meter costs nothing until a tick is late.
  */
-import type { Clock, Processor, Timer } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
+import type { Clock, Processor, Timer } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
 import {
   LATE_TICK_MS,
   SAMPLE_MS,
@@ -11,7 +11,7 @@ import {
   STARVED_DELAY_SHARE,
   STARVED_RECENTLY_MS,
   WINDOW_MS,
-} from './limits.js';
+} from './limits.ts';
 
 export interface Starvation {
   /** The number of starved windows in a row. */

@@ -2,12 +2,12 @@
  * A leader that is starved of CPU time hands over, but only to a follower that has just shown that it can get much more.
  * Comparing delays would not do: under equal limits the leader is always the slowest member, because it has the most work.
  */
-import type { Clock, LogSink, Processor } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
-import { NOBODY, type NodeId, type RaftNode } from '../../../raft/index.js';
-import type { Handovers } from '../handover/handovers.js';
-import type { PeerNetwork } from '../peer-network.js';
-import type { CpuRequestNotice, CpuResponseNotice } from './failover-network.js';
+import type { Clock, LogSink, Processor } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
+import { NOBODY, type NodeId, type RaftNode } from '../../../raft/index.ts';
+import type { Handovers } from '../handover/handovers.ts';
+import type { PeerNetwork } from '../peer-network.ts';
+import type { CpuRequestNotice, CpuResponseNotice } from './failover-network.ts';
 import {
   PROBE_MS,
   SEARCH_PAUSE_MS_MAX,
@@ -15,8 +15,8 @@ import {
   STARVED_WINDOWS,
   SUCCESSOR_CPU_FACTOR,
   SUCCESSOR_CPU_SHARE_MIN,
-} from './limits.js';
-import { type Starvation, StarvationMeter } from './starvation-meter.js';
+} from './limits.ts';
+import { type Starvation, StarvationMeter } from './starvation-meter.ts';
 
 export interface StarvedLeaderParts {
   readonly node: RaftNode;

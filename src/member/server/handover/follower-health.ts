@@ -1,9 +1,9 @@
 /** What a leader knows about the health of its followers in one term. */
-import type { NodeId, ProgressStatus } from '../../../raft/index.js';
-import type { HealthNotice } from '../failover/failover-network.js';
-import type { DiskStalls } from '../stall/disk-stalls.js';
-import { DEFAULT_LEADER_PRIORITY, REPORT_VALID_MS } from './limits.js';
-import type { Obstacle } from './policy.js';
+import type { NodeId, ProgressStatus } from '../../../raft/index.ts';
+import type { HealthNotice } from '../failover/failover-network.ts';
+import type { DiskStalls } from '../stall/disk-stalls.ts';
+import { DEFAULT_LEADER_PRIORITY, REPORT_VALID_MS } from './limits.ts';
+import type { Obstacle } from './policy.ts';
 
 export interface FollowerHealthOptions {
   readonly heartbeatMs: number;

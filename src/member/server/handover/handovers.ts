@@ -2,28 +2,28 @@
  * Gathers what `policy.ts` needs, and starts the handovers that it decides. While all known priorities are equal, only a
  * stalled backend is reported, and the successor is the voter with the longest log among the rest.
  */
-import type { Clock, LogSink } from '../../../base/platform/index.js';
+import type { Clock, LogSink } from '../../../base/platform/index.ts';
 import {
   type Message,
   NOBODY,
   type NodeId,
   type ProgressStatus,
   type RaftNode,
-} from '../../../raft/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import type { HandoverNotice, HealthNotice } from '../failover/failover-network.js';
-import type { MemoryBudget } from '../maintenance/memory-budget.js';
-import type { MemberCounters } from '../member-counters.js';
-import { isWithinReach, type PeerNetwork } from '../peer-network.js';
-import type { DiskStalls } from '../stall/disk-stalls.js';
-import { FollowerHealth, type FollowerHealthOptions } from './follower-health.js';
+} from '../../../raft/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import type { HandoverNotice, HealthNotice } from '../failover/failover-network.ts';
+import type { MemoryBudget } from '../maintenance/memory-budget.ts';
+import type { MemberCounters } from '../member-counters.ts';
+import { isWithinReach, type PeerNetwork } from '../peer-network.ts';
+import type { DiskStalls } from '../stall/disk-stalls.ts';
+import { FollowerHealth, type FollowerHealthOptions } from './follower-health.ts';
 import {
   ATTEMPT_WINDOW_MS,
   ATTEMPTS_MAX,
   DEFAULT_LEADER_PRIORITY,
   REVIEW_MS,
   STOPPING_MS,
-} from './limits.js';
+} from './limits.ts';
 import {
   type Arrival,
   type Decision,
@@ -33,7 +33,7 @@ import {
   isChosen,
   type Motive,
   type StayReason,
-} from './policy.js';
+} from './policy.ts';
 
 export interface HandoverOptions extends FollowerHealthOptions {
   readonly leaderPriority?: number | undefined;

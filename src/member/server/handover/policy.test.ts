@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Arrival, type Candidate, decideHandover, type Situation, type StayReason } from './policy.js';
+import { type Arrival, type Candidate, decideHandover, type Situation, type StayReason } from './policy.ts';
 
 const MINUTE_MS = 60_000;
 

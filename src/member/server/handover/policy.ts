@@ -1,5 +1,5 @@
 /** Decides whether a leader hands over, and to whom (docs/decisions/0018-leader-priorities.md). It keeps no state. */
-import type { NodeId } from '../../../raft/index.js';
+import type { NodeId } from '../../../raft/index.ts';
 import {
   ARBITER_PROBATION_MS,
   ATTEMPT_PAUSES_MS,
@@ -7,7 +7,7 @@ import {
   CHOSEN_MS,
   CHOSEN_STARVED_MS,
   PROBATION_MS,
-} from './limits.js';
+} from './limits.ts';
 
 /** Notices carry positions in this list and the next, so new items go at the end. */
 export const HANDOVER_REASONS = [

@@ -1,8 +1,8 @@
 // @ts-nocheck: the stand-ins have only the fields that the code reads.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { crc32c } from '../../../base/stdx/index.js';
-import { EntryComparison } from './entry-comparison.js';
+import { crc32c } from '../../../base/stdx/index.ts';
+import { EntryComparison } from './entry-comparison.ts';
 
 const CONTRADICTION = { name: 'ContradictionError' };
 const digest = (term, text) => ({ term, checksum: crc32c(Buffer.from(text)) });

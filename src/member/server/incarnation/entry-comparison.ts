@@ -3,11 +3,11 @@
  * A member therefore compares the content of the last request that it seems to share with each new leader.
  */
 
-import { crc32c } from '../../../base/stdx/index.js';
-import type { AppendMessage, Entry, HeartbeatMessage, RaftNode } from '../../../raft/index.js';
-import { COMPARED_ENTRY_STEPS_MAX, HELD_APPENDS_MAX } from '../limits.js';
-import type { EntryDigest, PeerNetwork } from '../peer-network.js';
-import { ContradictionError, type MemberIncarnation } from './member-incarnation.js';
+import { crc32c } from '../../../base/stdx/index.ts';
+import type { AppendMessage, Entry, HeartbeatMessage, RaftNode } from '../../../raft/index.ts';
+import { COMPARED_ENTRY_STEPS_MAX, HELD_APPENDS_MAX } from '../limits.ts';
+import type { EntryDigest, PeerNetwork } from '../peer-network.ts';
+import { ContradictionError, type MemberIncarnation } from './member-incarnation.ts';
 
 export interface EntryComparisonParts {
   readonly node: Pick<RaftNode, 'term' | 'commitIndex' | 'lastIndex' | 'entryAt' | 'termAt'>;

@@ -1,8 +1,8 @@
 // @ts-nocheck: the stand-ins have only the fields that the code reads.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LeaderCheck } from './leader-check.js';
-import { compareWithOutline, outlineOf } from './log-outline.js';
+import { LeaderCheck } from './leader-check.ts';
+import { compareWithOutline, outlineOf } from './log-outline.ts';
 
 /** Entries 1 to 9 are compacted. The terms of 9 to 15 follow, and 14 is the last that is committed. */
 const TERMS = [2, 2, 3, 3, 5, 5, 6];

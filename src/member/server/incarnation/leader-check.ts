@@ -3,7 +3,7 @@
  * committed entries, which is false once disks have been rolled back or two clusters have met.
  */
 
-import { DamageError } from '../../../base/stdx/index.js';
+import { DamageError } from '../../../base/stdx/index.ts';
 import {
   type AppendMessage,
   type HeartbeatMessage,
@@ -11,11 +11,11 @@ import {
   NOBODY,
   type RaftNode,
   type SnapshotMessage,
-} from '../../../raft/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import type { PeerComparison } from '../maintenance/peer-comparison.js';
-import type { PeerNetwork } from '../peer-network.js';
-import { ContradictionError, type MemberIncarnation } from './member-incarnation.js';
+} from '../../../raft/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import type { PeerComparison } from '../maintenance/peer-comparison.ts';
+import type { PeerNetwork } from '../peer-network.ts';
+import { ContradictionError, type MemberIncarnation } from './member-incarnation.ts';
 
 export interface LeaderCheckParts {
   readonly node: Pick<RaftNode, 'term' | 'commitIndex' | 'firstIndex' | 'lastIndex' | 'termAt'>;

@@ -1,6 +1,6 @@
 /** A summary of a member's applied log, by which another process can tell whether it holds a certain entry. */
-import type { RaftNode } from '../../../raft/index.js';
-import { OUTLINE_TERMS_MAX } from '../limits.js';
+import type { RaftNode } from '../../../raft/index.ts';
+import { OUTLINE_TERMS_MAX } from '../limits.ts';
 
 export interface LogPoint {
   readonly index: number;

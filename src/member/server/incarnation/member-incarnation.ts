@@ -3,7 +3,7 @@
  * when members start without their volumes. The identity of a cluster incarnation does
  * not recur. This is what a running member needs to know about its own incarnation.
  */
-import type { Entry } from '../../../raft/index.js';
+import type { Entry } from '../../../raft/index.ts';
 
 /** Only a restored member keeps peers out in this way. */
 export interface AdmittedPeers {

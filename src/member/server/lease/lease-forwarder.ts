@@ -1,4 +1,4 @@
-import type { Piece } from '../../../base/stdx/index.js';
+import type { Piece } from '../../../base/stdx/index.ts';
 
 /** Takes the place of a TTL if that renewal has failed, while others of the same request may have succeeded. */
 export const NOT_RENEWED = -1;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { MemberFixture } from '../../../../tests/support/fixtures/server/member-fixture.js';
-import { StateMachineFixture } from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { EMPTY_BYTES, encodeUtf8, equalBytes, joinPieces, Prng } from '../../../base/stdx/index.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { MemberFixture } from '../../../../tests/support/fixtures/server/member-fixture.ts';
+import { StateMachineFixture } from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { EMPTY_BYTES, encodeUtf8, equalBytes, joinPieces, Prng } from '../../../base/stdx/index.ts';
 import {
   encodeLeaseKeys,
   LeaseGrantRequest,
@@ -13,11 +13,11 @@ import {
   Reason,
   type Refusal,
   RequestKind,
-} from '../../../rpc/wire/index.js';
-import type { ReadContinuation } from '../read-barrier.js';
-import type { Waiter } from '../waiter.js';
-import { type LeaseForwarder, type LeaseTimeToLive, NOT_RENEWED } from './lease-forwarder.js';
-import { LeaseKeeper } from './lease-keeper.js';
+} from '../../../rpc/wire/index.ts';
+import type { ReadContinuation } from '../read-barrier.ts';
+import type { Waiter } from '../waiter.ts';
+import { type LeaseForwarder, type LeaseTimeToLive, NOT_RENEWED } from './lease-forwarder.ts';
+import { LeaseKeeper } from './lease-keeper.ts';
 
 const SELF = 0xf000_0000_0000_0001n;
 const OTHER = 2n;

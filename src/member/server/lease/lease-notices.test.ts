@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LeaseDeadlines, Lessor } from '../../../store/lease/index.js';
-import { LeaseNotices } from './lease-notices.js';
+import { LeaseDeadlines, Lessor } from '../../../store/lease/index.ts';
+import { LeaseNotices } from './lease-notices.ts';
 
 test('hundreds of leases end with one write of the log, also where each takes an entry', () => {
   let now = 0;

@@ -1,9 +1,9 @@
 /** Lease requests that only the leader can serve. */
 
-import type { Refusal } from '../../../rpc/wire/index.js';
-import type { Lease, LeaseDeadlines } from '../../../store/lease/index.js';
-import { atOnce, listLeaseKeys, type StateMachine } from '../../../store/state-machine/index.js';
-import { type LeaseForwarder, type LeaseTimeToLive, NOT_RENEWED } from './lease-forwarder.js';
+import type { Refusal } from '../../../rpc/wire/index.ts';
+import type { Lease, LeaseDeadlines } from '../../../store/lease/index.ts';
+import { atOnce, listLeaseKeys, type StateMachine } from '../../../store/state-machine/index.ts';
+import { type LeaseForwarder, type LeaseTimeToLive, NOT_RENEWED } from './lease-forwarder.ts';
 
 /** What a lease request needs from the leader. */
 export interface LeaderLeases {

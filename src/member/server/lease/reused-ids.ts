@@ -2,18 +2,18 @@
  * A client may revoke a lease and grant its ID again at any time. An expiry or a checkpoint names only the ID, so it must not
  * enter the log behind such a grant. The leader can tell, because it knows every entry that will precede its own.
  */
-import { EntryKind, type ProposedEntry, type RaftNode } from '../../../raft/index.js';
+import { EntryKind, type ProposedEntry, type RaftNode } from '../../../raft/index.ts';
 import {
   LeaseGrantRequest,
   LeaseRevokeRequest,
   Reason,
   ReplicatedRequestView,
   RequestKind,
-} from '../../../rpc/wire/index.js';
-import type { Lease } from '../../../store/lease/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import type { Proposals, QueuedProposal } from '../proposals.js';
-import type { EntryFormat } from '../protocol.js';
+} from '../../../rpc/wire/index.ts';
+import type { Lease } from '../../../store/lease/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import type { Proposals, QueuedProposal } from '../proposals.ts';
+import type { EntryFormat } from '../protocol.ts';
 
 export interface ReusedIdsParts {
   readonly node: Pick<RaftNode, 'unapplied'>;

@@ -1,6 +1,6 @@
 /** Remembers the followers that have been away, until they have caught up or the leader stops waiting for them. */
 
-import { FOLLOWER_ABSENCE_MS_MAX } from '../limits.js';
+import { FOLLOWER_ABSENCE_MS_MAX } from '../limits.ts';
 
 /** What a leader knows of a follower's log. */
 export interface FollowerPosition {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { AppendWork, Message } from '../../../raft/index.js';
-import { combineAcknowledgements } from './acknowledgements.js';
+import type { AppendWork, Message } from '../../../raft/index.ts';
+import { combineAcknowledgements } from './acknowledgements.ts';
 
 const accepted = (index: number, more = {}) =>
   ({ kind: 'append-response', to: 1n, term: 2, index, reject: false, ...more }) as Message;

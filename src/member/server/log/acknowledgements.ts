@@ -1,4 +1,4 @@
-import type { AppendWork, Message } from '../../../raft/index.js';
+import type { AppendWork, Message } from '../../../raft/index.ts';
 
 /**
  * Combines the acknowledgements of the updates that one write has made durable. After a stall there are thousands, and the

@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { UNLIMITED_PLAN } from '../../../base/memory/index.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { UNLIMITED_PLAN } from '../../../base/memory/index.ts';
 import {
   type ConfState,
   EMPTY_CONF_STATE,
   type Entry,
   EntryKind,
   MemoryStorage,
-} from '../../../raft/index.js';
-import type { SnapshotMarker } from '../../../store/storage/index.js';
+} from '../../../raft/index.ts';
+import type { SnapshotMarker } from '../../../store/storage/index.ts';
 import {
   FOLLOWER_ABSENCE_MS_MAX,
   FOLLOWER_LOG_BYTES_MAX,
   FOLLOWER_LOG_CHECK_MS,
   FOLLOWER_LOG_SHARE_MAX,
   LOG_BYTES_MAX,
-} from '../limits.js';
-import { LogRetention } from './log-retention.js';
+} from '../limits.ts';
+import { LogRetention } from './log-retention.ts';
 
 const ALONE: ConfState = { ...EMPTY_CONF_STATE, voters: [1n] };
 const THREE: ConfState = { ...EMPTY_CONF_STATE, voters: [1n, 2n, 3n] };

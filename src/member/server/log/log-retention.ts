@@ -3,11 +3,11 @@
  * Entries are released once their effects are durable in the backend.
  */
 
-import type { MemoryPlan } from '../../../base/memory/index.js';
-import type { Clock, Timer } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
-import type { Entry, MemoryStorage } from '../../../raft/index.js';
-import type { SnapshotMarker, Wal } from '../../../store/storage/index.js';
+import type { MemoryPlan } from '../../../base/memory/index.ts';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
+import type { Entry, MemoryStorage } from '../../../raft/index.ts';
+import type { SnapshotMarker, Wal } from '../../../store/storage/index.ts';
 import {
   CATCHUP_ENTRIES_DEFAULT,
   FOLLOWER_LOG_BYTES_MAX,
@@ -15,8 +15,8 @@ import {
   FOLLOWER_LOG_SHARE_MAX,
   LOG_BYTES_MAX,
   SOLE_LOG_BYTES_MAX,
-} from '../limits.js';
-import { Absences, type FollowerPosition } from './absences.js';
+} from '../limits.ts';
+import { Absences, type FollowerPosition } from './absences.ts';
 
 /** The bytes between two milestones, which is the precision of the memory accounting. */
 const MILE_BYTES = 64 * 1024;

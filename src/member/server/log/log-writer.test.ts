@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { DiskError, type LogSink } from '../../../base/platform/index.js';
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { DiskError, type LogSink } from '../../../base/platform/index.ts';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
 import {
   type AppendWork,
   EMPTY_CONF_STATE,
   type Entry,
   EntryKind,
   type HardState,
-} from '../../../raft/index.js';
-import { DISK_FULL_RETRY_MS, LOG_WRITE_BYTES_MAX } from '../limits.js';
-import { MemberCounters } from '../member-counters.js';
-import { type DurableLog, LogWriter, type WriteOrder } from './log-writer.js';
+} from '../../../raft/index.ts';
+import { DISK_FULL_RETRY_MS, LOG_WRITE_BYTES_MAX } from '../limits.ts';
+import { MemberCounters } from '../member-counters.ts';
+import { type DurableLog, LogWriter, type WriteOrder } from './log-writer.ts';
 
 type Append = Parameters<DurableLog['append']>;
 

@@ -9,13 +9,13 @@ import {
   durationText,
   type LogSink,
   type Timer,
-} from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
-import type { AppendWork, Entry, HardState, Snapshot } from '../../../raft/index.js';
-import type { SnapshotMarker, Wal } from '../../../store/storage/index.js';
-import type { BatchTimes } from '../batch-times.js';
-import { DISK_FULL_RETRY_MS, ENTRY_OVERHEAD_BYTES, LOG_WRITE_BYTES_MAX, SLOW_WRITE_MS } from '../limits.js';
-import type { MemberCounters } from '../member-counters.js';
+} from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
+import type { AppendWork, Entry, HardState, Snapshot } from '../../../raft/index.ts';
+import type { SnapshotMarker, Wal } from '../../../store/storage/index.ts';
+import type { BatchTimes } from '../batch-times.ts';
+import { DISK_FULL_RETRY_MS, ENTRY_OVERHEAD_BYTES, LOG_WRITE_BYTES_MAX, SLOW_WRITE_MS } from '../limits.ts';
+import type { MemberCounters } from '../member-counters.ts';
 
 /** One update's share of a write. */
 export interface WriteOrder {

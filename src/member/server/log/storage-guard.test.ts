@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { budgetOf } from '../../../../tests/support/fixtures/server/member-fixture.js';
-import { StateMachineFixture } from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { AlarmRequest, AlarmType, RequestKind } from '../../../rpc/wire/index.js';
-import { QUOTA_BYTES_DEFAULT } from '../limits.js';
-import { Quota } from '../maintenance/quota.js';
-import { NO_NETWORK } from '../peer-network.js';
-import type { Waiter } from '../waiter.js';
-import { StorageGuard } from './storage-guard.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { budgetOf } from '../../../../tests/support/fixtures/server/member-fixture.ts';
+import { StateMachineFixture } from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { AlarmRequest, AlarmType, RequestKind } from '../../../rpc/wire/index.ts';
+import { QUOTA_BYTES_DEFAULT } from '../limits.ts';
+import { Quota } from '../maintenance/quota.ts';
+import { NO_NETWORK } from '../peer-network.ts';
+import type { Waiter } from '../waiter.ts';
+import { StorageGuard } from './storage-guard.ts';
 
 class FakeBackend {
   inUseBytes = 0;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import type { LogSink } from '../../../base/platform/index.js';
-import { CompactionRequest, Reason } from '../../../rpc/wire/index.js';
-import { type AutoCompaction, AutoCompactor, type Compactable } from './auto-compactor.js';
-import { areRevisionAges, RevisionSamples } from './revision-samples.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { CompactionRequest, Reason } from '../../../rpc/wire/index.ts';
+import { type AutoCompaction, AutoCompactor, type Compactable } from './auto-compactor.ts';
+import { areRevisionAges, RevisionSamples } from './revision-samples.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;

@@ -7,12 +7,12 @@
  *
  * Revision mode compacts all but the newest `revisions` every five minutes.
  */
-import type { Clock, LogSink, Timer } from '../../../base/platform/index.js';
-import { CompactionRequest, Reason, RequestKind } from '../../../rpc/wire/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import { SAMPLE_REQUESTS_MAX } from '../limits.js';
-import type { Member } from '../member.js';
-import type { RevisionAge, RevisionSamples } from './revision-samples.js';
+import type { Clock, LogSink, Timer } from '../../../base/platform/index.ts';
+import { CompactionRequest, Reason, RequestKind } from '../../../rpc/wire/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import { SAMPLE_REQUESTS_MAX } from '../limits.ts';
+import type { Member } from '../member.ts';
+import type { RevisionAge, RevisionSamples } from './revision-samples.ts';
 
 export type AutoCompaction =
   | { readonly mode: 'periodic'; readonly periodMs: number }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { EMPTY_CONF_STATE } from '../../../raft/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import { BACKEND_BACKLOG_BYTES_MAX, BACKEND_PENDING_BYTES, SMALL_COMMIT_BYTES } from '../limits.js';
-import { BackendFlusher, type FlushOptions } from './backend-flusher.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { EMPTY_CONF_STATE } from '../../../raft/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import { BACKEND_BACKLOG_BYTES_MAX, BACKEND_PENDING_BYTES, SMALL_COMMIT_BYTES } from '../limits.ts';
+import { BackendFlusher, type FlushOptions } from './backend-flusher.ts';
 
 /** A state machine with a store whose commits end when the test says so. */
 class FakeMachine {

@@ -8,11 +8,11 @@
  * last entry (decision 23).
  */
 
-import type { Clock, Timer } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
-import type { CapturedFlush } from '../../../store/mvcc/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import type { SnapshotMarker } from '../../../store/storage/index.js';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
+import type { CapturedFlush } from '../../../store/mvcc/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import type { SnapshotMarker } from '../../../store/storage/index.ts';
 import {
   BACKEND_BACKLOG_BYTES_MAX,
   BACKEND_COMMITS_MAX,
@@ -24,8 +24,8 @@ import {
   SMALL_COMMIT_BYTES,
   SMALL_COMMIT_CHANGES,
   SMALL_COMMITS_IN_A_ROW,
-} from '../limits.js';
-import { MemberCounters } from '../member-counters.js';
+} from '../limits.ts';
+import { MemberCounters } from '../member-counters.ts';
 
 export interface FlushOptions {
   readonly batchLimit: number;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BackgroundWork } from './background-work.js';
-import type { Pace } from './pacing.js';
+import { BackgroundWork } from './background-work.ts';
+import type { Pace } from './pacing.ts';
 
 /** Sets up a clock that jumps to the next event. */
 function setUp(pace: Pace) {

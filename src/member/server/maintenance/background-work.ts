@@ -1,6 +1,6 @@
 /** Runs a background task in one slice per event-loop iteration, with the rests that its pace asks for. */
-import type { Clock } from '../../../base/platform/index.js';
-import type { Pace } from './pacing.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import type { Pace } from './pacing.ts';
 
 export class BackgroundWork {
   readonly #clock: Clock;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { Reason } from '../../../rpc/wire/index.js';
-import { type Store, StoreCounters } from '../../../store/mvcc/index.js';
-import { Compactor } from './compactor.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { Reason } from '../../../rpc/wire/index.ts';
+import { type Store, StoreCounters } from '../../../store/mvcc/index.ts';
+import { Compactor } from './compactor.ts';
 
 /** A store with a given number of removal slices to run. */
 class FakeStore {

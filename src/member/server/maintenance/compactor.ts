@@ -4,19 +4,19 @@
  * nothing else affects the speed.
  */
 
-import type { Clock, Timer } from '../../../base/platform/index.js';
-import { Reason, type Refusal } from '../../../rpc/wire/index.js';
-import type { Store } from '../../../store/mvcc/index.js';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
+import { Reason, type Refusal } from '../../../rpc/wire/index.ts';
+import type { Store } from '../../../store/mvcc/index.ts';
 import {
   COMPACTION_HOLD_MS_MAX,
   COMPACTION_OWED_BATCHES_MAX,
   COMPACTION_READING_PAUSE_SHARE,
   COMPACTION_SLICES_MAX,
   RECORDS_SLICE_MS,
-} from '../limits.js';
-import { MemberCounters } from '../member-counters.js';
-import type { Pace } from './pacing.js';
-import { workForSlice } from './time-slice.js';
+} from '../limits.ts';
+import { MemberCounters } from '../member-counters.ts';
+import type { Pace } from './pacing.ts';
+import { workForSlice } from './time-slice.ts';
 
 export interface CompactorOptions {
   readonly compactionBatchLimit: number;

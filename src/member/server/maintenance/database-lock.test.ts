@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { UNLIMITED_PLAN } from '../../../base/memory/index.js';
-import { DATABASE_LOCK_POLL_MS } from '../limits.js';
-import { DatabaseLock } from './database-lock.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { UNLIMITED_PLAN } from '../../../base/memory/index.ts';
+import { DATABASE_LOCK_POLL_MS } from '../limits.ts';
+import { DatabaseLock } from './database-lock.ts';
 
 const LOCKED = 'locked the database in memory';
 

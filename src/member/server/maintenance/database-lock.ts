@@ -1,10 +1,10 @@
 /** Keeps the database locked in memory for `--memory-mlock`, while it fits beside everything else that the member holds. */
-import { bytesText, type Clock, type LogSink, mebibytesText } from '../../../base/platform/index.js';
-import { attempt, type Loading } from '../../../base/stdx/index.js';
-import type { Backend } from '../../../store/mvcc/index.js';
-import { DATABASE_LOCK_POLL_MS, DATABASE_RELOCK_SHARE } from '../limits.js';
-import type { MemoryBudget } from './memory-budget.js';
-import { Pauses } from './pauses.js';
+import { bytesText, type Clock, type LogSink, mebibytesText } from '../../../base/platform/index.ts';
+import { attempt, type Loading } from '../../../base/stdx/index.ts';
+import type { Backend } from '../../../store/mvcc/index.ts';
+import { DATABASE_LOCK_POLL_MS, DATABASE_RELOCK_SHARE } from '../limits.ts';
+import type { MemoryBudget } from './memory-budget.ts';
+import { Pauses } from './pauses.ts';
 
 export interface DatabaseLockParts {
   readonly backend: Pick<Backend, 'disk' | 'size'>;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { UNLIMITED_PLAN } from '../../../base/memory/index.js';
-import type { Clock } from '../../../base/platform/index.js';
-import type { DefragmentationControl } from '../../../store/mvcc/index.js';
-import { MemberCounters } from '../member-counters.js';
-import { Defragmenter } from './defragmenter.js';
+import { UNLIMITED_PLAN } from '../../../base/memory/index.ts';
+import type { Clock } from '../../../base/platform/index.ts';
+import type { DefragmentationControl } from '../../../store/mvcc/index.ts';
+import { MemberCounters } from '../member-counters.ts';
+import { Defragmenter } from './defragmenter.ts';
 
 function setUp() {
   const copies: {

@@ -2,12 +2,12 @@
  * Runs the defragmentations of a member, one at a time (decision 22). A requested one runs at full speed, and holds writes back
  * if they outpace it. An automatic one is background work, and gives up instead.
  */
-import type { Clock } from '../../../base/platform/index.js';
-import type { ReplaceableBackend, RunningDefragmentation, Store } from '../../../store/mvcc/index.js';
-import { DEFRAGMENTATION_BYTES_MAX, DEFRAGMENTATION_SPARE_BYTES } from '../limits.js';
-import type { MemberCounters } from '../member-counters.js';
-import type { MemoryBudget } from './memory-budget.js';
-import type { Pace } from './pacing.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import type { ReplaceableBackend, RunningDefragmentation, Store } from '../../../store/mvcc/index.ts';
+import { DEFRAGMENTATION_BYTES_MAX, DEFRAGMENTATION_SPARE_BYTES } from '../limits.ts';
+import type { MemberCounters } from '../member-counters.ts';
+import type { MemoryBudget } from './memory-budget.ts';
+import type { Pace } from './pacing.ts';
 
 export interface DefragmenterParts {
   readonly backend: Pick<ReplaceableBackend, 'defragment' | 'size'>;

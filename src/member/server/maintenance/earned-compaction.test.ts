@@ -4,10 +4,10 @@ import { test } from 'node:test';
 import {
   type FixtureOptions,
   MemberFixture,
-} from '../../../../tests/support/fixtures/server/member-fixture.js';
-import { Prng } from '../../../base/stdx/index.js';
-import { LeaseGrantRequest, RequestKind } from '../../../rpc/wire/index.js';
-import { COMPACTION_HOLD_MS_MAX } from '../limits.js';
+} from '../../../../tests/support/fixtures/server/member-fixture.ts';
+import { Prng } from '../../../base/stdx/index.ts';
+import { LeaseGrantRequest, RequestKind } from '../../../rpc/wire/index.ts';
+import { COMPACTION_HOLD_MS_MAX } from '../limits.ts';
 
 async function started(options: FixtureOptions = {}): Promise<MemberFixture> {
   const fixture = new MemberFixture(new Prng(1));

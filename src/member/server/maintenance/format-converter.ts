@@ -1,15 +1,15 @@
 /** Adds checksums to a database in format 1 or 2, while the member serves. */
 
-import type { Clock, LogSink } from '../../../base/platform/index.js';
-import { FORMAT_VERSION, type VerifiedBackend } from '../../../store/storage/index.js';
+import type { Clock, LogSink } from '../../../base/platform/index.ts';
+import { FORMAT_VERSION, type VerifiedBackend } from '../../../store/storage/index.ts';
 import {
   CONVERSION_POLL_MS,
   CONVERSION_QUOTA_SHARE,
   CONVERSION_REST_MS,
   CONVERSION_SLICE_BYTES,
-} from '../limits.js';
-import { Pauses } from './pauses.js';
-import type { Quota } from './quota.js';
+} from '../limits.ts';
+import { Pauses } from './pauses.ts';
+import type { Quota } from './quota.ts';
 
 export interface FormatConverterParts {
   readonly backend: Pick<VerifiedBackend, 'conversion' | 'convert'>;

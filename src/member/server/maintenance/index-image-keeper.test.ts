@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { type ImageWriter, Store } from '../../../store/mvcc/index.js';
-import { CRC32C, IndexImageFile, MemoryBackend, MemoryDisk } from '../../../store/storage/index.js';
-import { INDEX_IMAGE_INTERVAL_MS, INDEX_IMAGE_SLICE_ENTRIES } from '../limits.js';
-import { IndexImageKeeper } from './index-image-keeper.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { type ImageWriter, Store } from '../../../store/mvcc/index.ts';
+import { CRC32C, IndexImageFile, MemoryBackend, MemoryDisk } from '../../../store/storage/index.ts';
+import { INDEX_IMAGE_INTERVAL_MS, INDEX_IMAGE_SLICE_ENTRIES } from '../limits.ts';
+import { IndexImageKeeper } from './index-image-keeper.ts';
 
 async function setUp() {
   const backend = new MemoryBackend();

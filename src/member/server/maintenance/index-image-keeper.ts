@@ -1,11 +1,11 @@
 /** Writes an image of the store's index in the background whenever a start would have to read a lot without one. */
 
-import { type Clock, durationText, type LogSink, type Timer } from '../../../base/platform/index.js';
-import { attempt } from '../../../base/stdx/index.js';
-import type { ImageWriter, Store } from '../../../store/mvcc/index.js';
-import type { IndexImageFile } from '../../../store/storage/index.js';
-import { INDEX_IMAGE_INTERVAL_MS, INDEX_IMAGE_SLICE_ENTRIES } from '../limits.js';
-import type { BackgroundWork } from './background-work.js';
+import { type Clock, durationText, type LogSink, type Timer } from '../../../base/platform/index.ts';
+import { attempt } from '../../../base/stdx/index.ts';
+import type { ImageWriter, Store } from '../../../store/mvcc/index.ts';
+import type { IndexImageFile } from '../../../store/storage/index.ts';
+import { INDEX_IMAGE_INTERVAL_MS, INDEX_IMAGE_SLICE_ENTRIES } from '../limits.ts';
+import type { BackgroundWork } from './background-work.ts';
 
 export interface IndexImageKeeperParts {
   readonly store: Pick<Store, 'images'>;

@@ -1,8 +1,8 @@
 /** Logs maintenance events with the messages that operators and their alerts expect from etcd. */
 
-import { type Clock, databaseSizeFields, durationText, type LogSink } from '../../../base/platform/index.js';
-import type { Backend, CompactionHash } from '../../../store/mvcc/index.js';
-import { SNAPSHOT_LOG_MS } from '../limits.js';
+import { type Clock, databaseSizeFields, durationText, type LogSink } from '../../../base/platform/index.ts';
+import type { Backend, CompactionHash } from '../../../store/mvcc/index.ts';
+import { SNAPSHOT_LOG_MS } from '../limits.ts';
 
 export interface MaintenanceLogParts {
   readonly sink: LogSink;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { MemoryBudget } from './memory-budget.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { MemoryBudget } from './memory-budget.ts';
 
 const MIB = 2 ** 20;
 

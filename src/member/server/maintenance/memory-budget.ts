@@ -12,10 +12,10 @@ import {
   memoryPlan,
   UNLIMITED_PLAN,
   WARNING_SHARE,
-} from '../../../base/memory/index.js';
-import { bytesText, type Clock, type LogSink, mebibytesText } from '../../../base/platform/index.js';
-import type { Lessor } from '../../../store/lease/index.js';
-import type { Store } from '../../../store/mvcc/index.js';
+} from '../../../base/memory/index.ts';
+import { bytesText, type Clock, type LogSink, mebibytesText } from '../../../base/platform/index.ts';
+import type { Lessor } from '../../../store/lease/index.ts';
+import type { Store } from '../../../store/mvcc/index.ts';
 
 /** These follow the RSS of a member that has started with 100,000 leases, which includes the garbage collector's headroom. */
 export const LEASE_BYTES = 380;

@@ -1,5 +1,5 @@
 /** What a member whose data outgrows its memory needs from its supervisor (docs/decisions/0016-memory-for-data.md). */
-import type { MemoryPlan } from '../../../base/memory/index.js';
+import type { MemoryPlan } from '../../../base/memory/index.ts';
 
 /** The memory that some data needs, and the part of that which is in the heap. */
 export interface DataSize {

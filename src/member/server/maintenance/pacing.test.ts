@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Clock } from '../../../base/platform/index.js';
-import { BACKGROUND_RECOVERY_MS, BACKGROUND_REST_MS_MAX, BACKGROUND_SHARE_MIN } from '../limits.js';
-import { Pacing } from './pacing.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { BACKGROUND_RECOVERY_MS, BACKGROUND_REST_MS_MAX, BACKGROUND_SHARE_MIN } from '../limits.ts';
+import { Pacing } from './pacing.ts';
 
 function setUp(usualMs: number | undefined) {
   const time = { ms: 0 };

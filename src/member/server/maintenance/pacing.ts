@@ -5,7 +5,7 @@
  * A write counts as delayed if background work ran during it, and it took much longer than writes do without such work. One
  * write at a time is measured, from the append to the apply, so it does not matter which member its client uses.
  */
-import type { Clock } from '../../../base/platform/index.js';
+import type { Clock } from '../../../base/platform/index.ts';
 import {
   BACKGROUND_RECOVERY_MS,
   BACKGROUND_REST_MS_MAX,
@@ -13,7 +13,7 @@ import {
   DELAYED_WRITE_FACTOR,
   DELAYED_WRITE_MS_MIN,
   USUAL_WRITE_WEIGHT,
-} from '../limits.js';
+} from '../limits.ts';
 
 /** Takes the time that a task has worked since its last call, and returns how long it must rest now. */
 export type Pace = (workedMs: number) => number;

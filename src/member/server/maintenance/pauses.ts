@@ -1,5 +1,5 @@
 /** The pauses of a loop that runs in the background until it is stopped. */
-import type { Clock, Timer } from '../../../base/platform/index.js';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
 
 export class Pauses {
   readonly #clock: Clock;

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { StateMachineFixture } from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { EMPTY_CONF_STATE } from '../../../raft/index.js';
-import { MemberChange } from '../../../rpc/wire/index.js';
-import { NO_CHANGE } from '../../../store/state-machine/apply-conf-change.js';
-import type { MemberRequests } from '../peer-network.js';
-import { PeerComparison } from './peer-comparison.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { StateMachineFixture } from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { EMPTY_CONF_STATE } from '../../../raft/index.ts';
+import { MemberChange } from '../../../rpc/wire/index.ts';
+import { NO_CHANGE } from '../../../store/state-machine/apply-conf-change.ts';
+import type { MemberRequests } from '../peer-network.ts';
+import { PeerComparison } from './peer-comparison.ts';
 
 const SELF = 1n;
 const INTERVAL_MS = 5000;

@@ -3,21 +3,21 @@
  * the leader, and all members once it has seen a difference. A member that differs from the majority stops by itself, so that
  * the cluster keeps writing. The leader raises the CORRUPT alarm only against members that do not stop.
  */
-import type { Clock, LogSink, Timer } from '../../../base/platform/index.js';
-import { DamageError } from '../../../base/stdx/index.js';
-import { NOBODY } from '../../../raft/index.js';
-import type { StateHash } from '../../../rpc/wire/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import type { MemberIncarnation } from '../incarnation/member-incarnation.js';
+import type { Clock, LogSink, Timer } from '../../../base/platform/index.ts';
+import { DamageError } from '../../../base/stdx/index.ts';
+import { NOBODY } from '../../../raft/index.ts';
+import type { StateHash } from '../../../rpc/wire/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import type { MemberIncarnation } from '../incarnation/member-incarnation.ts';
 import {
   COMPARED_BYTES_MAX,
   COMPARISON_CONNECT_MS,
   COMPARISON_INTERVAL_MS,
   COMPARISON_RECHECK_MS,
-} from '../limits.js';
-import type { PeerNetwork } from '../peer-network.js';
-import { judgeHashes, type Report } from './hash-verdict.js';
-import { hashInSlices } from './sliced-hash.js';
+} from '../limits.ts';
+import type { PeerNetwork } from '../peer-network.ts';
+import { judgeHashes, type Report } from './hash-verdict.ts';
+import { hashInSlices } from './sliced-hash.ts';
 
 /** The member's keys differ from those of the majority. It must not serve from this data again. */
 export class DivergedError extends DamageError {

@@ -4,9 +4,9 @@
  * defragmentation.
  */
 
-import { bytesText, type LogSink, PAGES_PER_QUOTA_MAX } from '../../../base/platform/index.js';
-import type { Backend, BackendSize } from '../../../store/mvcc/index.js';
-import { QUOTA_BYTES_DEFAULT, QUOTA_BYTES_RECOMMENDED_MAX } from '../limits.js';
+import { bytesText, type LogSink, PAGES_PER_QUOTA_MAX } from '../../../base/platform/index.ts';
+import type { Backend, BackendSize } from '../../../store/mvcc/index.ts';
+import { QUOTA_BYTES_DEFAULT, QUOTA_BYTES_RECOMMENDED_MAX } from '../limits.ts';
 
 const HALF_PAGE_BYTES = 2048;
 

@@ -2,8 +2,8 @@
  * Remembers when revisions existed, for periodic compaction. Members exchange samples as ages, so only monotonic clocks are
  * involved, and the time in transit makes a sample younger than it is, never older.
  */
-import type { Clock } from '../../../base/platform/index.js';
-import { SHARED_SAMPLES_MAX } from '../limits.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { SHARED_SAMPLES_MAX } from '../limits.ts';
 
 /** The cluster had reached the revision at least this long ago. */
 export type RevisionAge = readonly [revision: number, ageMs: number];

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { SCRUB_FIRST_MS, SCRUB_POLL_MS } from '../limits.js';
-import { Scrubber, type ScrubberParts } from './scrubber.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { SCRUB_FIRST_MS, SCRUB_POLL_MS } from '../limits.ts';
+import { Scrubber, type ScrubberParts } from './scrubber.ts';
 
 test('a scrub waits while it is suspended unless it has a view, and can be stopped meanwhile', async () => {
   const clock = new ManualClock();

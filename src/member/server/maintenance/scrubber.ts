@@ -4,11 +4,11 @@
  * has its entries in the database or in memory.
  */
 
-import { type Clock, DiskError, type LogSink } from '../../../base/platform/index.js';
-import { attempt, whenLoaded } from '../../../base/stdx/index.js';
-import type { BackendReader, Store } from '../../../store/mvcc/index.js';
-import { readStatePoint } from '../../../store/state-machine/index.js';
-import { CorruptWalError, type SnapshotMarker, type Wal } from '../../../store/storage/index.js';
+import { type Clock, DiskError, type LogSink } from '../../../base/platform/index.ts';
+import { attempt, whenLoaded } from '../../../base/stdx/index.ts';
+import type { BackendReader, Store } from '../../../store/mvcc/index.ts';
+import { readStatePoint } from '../../../store/state-machine/index.ts';
+import { CorruptWalError, type SnapshotMarker, type Wal } from '../../../store/storage/index.ts';
 import {
   SCRUB_FIRST_MS,
   SCRUB_INTERVAL_FACTOR,
@@ -16,9 +16,9 @@ import {
   SCRUB_INTERVAL_MS_MIN,
   SCRUB_POLL_MS,
   SCRUB_SLICE_BYTES,
-} from '../limits.js';
-import type { Pace } from './pacing.js';
-import { Pauses } from './pauses.js';
+} from '../limits.ts';
+import type { Pace } from './pacing.ts';
+import { Pauses } from './pauses.ts';
 
 export interface ScrubberParts {
   readonly store: Pick<Store, 'scrub'>;

@@ -1,8 +1,8 @@
-import type { Clock, Timer } from '../../../base/platform/index.js';
-import type { StateHash } from '../../../rpc/wire/index.js';
-import type { HashKvRun } from '../../../store/mvcc/index.js';
-import { COMPARISON_PAUSE_MS, COMPARISON_RECORDS } from '../limits.js';
-import { workForSlice } from './time-slice.js';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
+import type { StateHash } from '../../../rpc/wire/index.ts';
+import type { HashKvRun } from '../../../store/mvcc/index.ts';
+import { COMPARISON_PAUSE_MS, COMPARISON_RECORDS } from '../limits.ts';
+import { workForSlice } from './time-slice.ts';
 
 /** Computes a HashKV in slices. `done` receives the hash, or an error if the revision cannot be read. */
 export function hashInSlices(

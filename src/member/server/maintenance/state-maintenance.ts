@@ -3,22 +3,22 @@
  * covers, and removes compacted revisions.
  */
 
-import type { Clock } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
-import type { Entry, MemoryStorage, RaftNode } from '../../../raft/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import type { SnapshotMarker, Wal } from '../../../store/storage/index.js';
-import type { MemberIncarnation } from '../incarnation/member-incarnation.js';
-import type { FollowerPosition } from '../log/absences.js';
-import { LogRetention, type RetentionOptions } from '../log/log-retention.js';
-import type { MemberCounters } from '../member-counters.js';
-import { BackendFlusher } from './backend-flusher.js';
-import { type CompactionContinuation, Compactor, type CompactorOptions } from './compactor.js';
-import { Defragmenter, type DefragmenterParts } from './defragmenter.js';
-import { MaintenanceLog, type MaintenanceLogParts } from './maintenance-log.js';
-import type { MemoryBudget } from './memory-budget.js';
-import type { Pacing } from './pacing.js';
-import { RevisionSamples } from './revision-samples.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
+import type { Entry, MemoryStorage, RaftNode } from '../../../raft/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import type { SnapshotMarker, Wal } from '../../../store/storage/index.ts';
+import type { MemberIncarnation } from '../incarnation/member-incarnation.ts';
+import type { FollowerPosition } from '../log/absences.ts';
+import { LogRetention, type RetentionOptions } from '../log/log-retention.ts';
+import type { MemberCounters } from '../member-counters.ts';
+import { BackendFlusher } from './backend-flusher.ts';
+import { type CompactionContinuation, Compactor, type CompactorOptions } from './compactor.ts';
+import { Defragmenter, type DefragmenterParts } from './defragmenter.ts';
+import { MaintenanceLog, type MaintenanceLogParts } from './maintenance-log.ts';
+import type { MemoryBudget } from './memory-budget.ts';
+import type { Pacing } from './pacing.ts';
+import { RevisionSamples } from './revision-samples.ts';
 
 export interface StateMaintenanceOptions extends RetentionOptions, CompactorOptions {
   readonly backendBatchMs: number;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { RECORDS_PER_STEP, RECORDS_SLICE_MS } from '../limits.js';
-import { workForSlice } from './time-slice.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { RECORDS_PER_STEP, RECORDS_SLICE_MS } from '../limits.ts';
+import { workForSlice } from './time-slice.ts';
 
 test('quick work is done at once, slow work in slices, and none after it is complete', () => {
   const clock = new ManualClock();

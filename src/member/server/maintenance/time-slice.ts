@@ -1,6 +1,6 @@
-import type { Clock } from '../../../base/platform/index.js';
-import { attempt } from '../../../base/stdx/index.js';
-import { RECORDS_PER_STEP, RECORDS_SLICE_MS } from '../limits.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { attempt } from '../../../base/stdx/index.ts';
+import { RECORDS_PER_STEP, RECORDS_SLICE_MS } from '../limits.ts';
 
 /**
  * Processes about `recordsMax` records in small steps, and stops early if they are slow. `step` receives its share of the

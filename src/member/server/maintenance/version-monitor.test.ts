@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { StateMachineFixture } from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { ClusterVersion, DowngradeTarget, RequestKind } from '../../../rpc/wire/index.js';
-import type { Member } from '../member.js';
-import { VersionMonitor } from './version-monitor.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { StateMachineFixture } from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { ClusterVersion, DowngradeTarget, RequestKind } from '../../../rpc/wire/index.ts';
+import type { Member } from '../member.ts';
+import { VersionMonitor } from './version-monitor.ts';
 
 /** Creates a leader with two peers whose versions the test sets. Its proposals are applied immediately. */
 function leader(versions: Record<string, string | undefined>) {

@@ -2,11 +2,11 @@
  * Maintains the cluster version. The leader polls the members' versions and proposes the lowest.
  * The cluster version rises automatically and falls only during a downgrade.
  */
-import type { Clock, LogSink, Timer } from '../../../base/platform/index.js';
-import { ClusterVersion, DowngradeTarget, RequestKind } from '../../../rpc/wire/index.js';
-import type { Member } from '../member.js';
-import { MINOR_MIN } from '../membership/etcd-version.js';
-import type { MemberRequests } from '../peer-network.js';
+import type { Clock, LogSink, Timer } from '../../../base/platform/index.ts';
+import { ClusterVersion, DowngradeTarget, RequestKind } from '../../../rpc/wire/index.ts';
+import type { Member } from '../member.ts';
+import { MINOR_MIN } from '../membership/etcd-version.ts';
+import type { MemberRequests } from '../peer-network.ts';
 
 /** etcd polls at the same interval. */
 const INTERVAL_MS = 4000;

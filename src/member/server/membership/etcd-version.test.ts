@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { StateMachineFixture } from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { ClusterVersion, DowngradeTarget, RequestKind } from '../../../rpc/wire/index.js';
-import { etcdVersionOf } from './etcd-version.js';
+import { StateMachineFixture } from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { ClusterVersion, DowngradeTarget, RequestKind } from '../../../rpc/wire/index.ts';
+import { etcdVersionOf } from './etcd-version.ts';
 
 test('a member passes for the version of its cluster, unless it may rise or is to fall', () => {
   const fixture = new StateMachineFixture();

@@ -2,7 +2,7 @@
  * The etcd version that a member reports to its peers. It is the cluster version, so that etcd members of that version
  * can still rejoin. Configuring a later version lets the cluster upgrade once all members have reached it.
  */
-import type { StateMachine } from '../../../store/state-machine/index.js';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
 
 /** The oldest etcd minor version that can share a cluster with Quoin members. */
 export const MINOR_MIN = 5;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MemberFixture } from '../../../../tests/support/fixtures/server/member-fixture.js';
-import { Prng } from '../../../base/stdx/index.js';
-import { Reason, type Refusal } from '../../../rpc/wire/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
+import { MemberFixture } from '../../../../tests/support/fixtures/server/member-fixture.ts';
+import { Prng } from '../../../base/stdx/index.ts';
+import { Reason, type Refusal } from '../../../rpc/wire/index.ts';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
 
 /** A sole voter that receives membership changes as it would from its API. */
 class Changes {

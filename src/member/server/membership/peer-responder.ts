@@ -1,13 +1,13 @@
 /** Serves the peer requests of etcd's protocol. */
-import type { Clock } from '../../../base/platform/index.js';
-import { crc32c, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import type { RaftNode } from '../../../raft/index.js';
-import { Reason, type Refusal, type StateHash } from '../../../rpc/wire/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import type { PeerComparison } from '../maintenance/peer-comparison.js';
-import { hashInSlices } from '../maintenance/sliced-hash.js';
-import type { EntryDigest, MemberResponder, PromotionOutcome } from '../peer-network.js';
-import type { Reconfiguration } from './reconfiguration.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { crc32c, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import type { RaftNode } from '../../../raft/index.ts';
+import { Reason, type Refusal, type StateHash } from '../../../rpc/wire/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import type { PeerComparison } from '../maintenance/peer-comparison.ts';
+import { hashInSlices } from '../maintenance/sliced-hash.ts';
+import type { EntryDigest, MemberResponder, PromotionOutcome } from '../peer-network.ts';
+import type { Reconfiguration } from './reconfiguration.ts';
 
 export interface PeerResponderParts {
   readonly clock: Clock;

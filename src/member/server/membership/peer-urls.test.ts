@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { differenceOfUrls } from './peer-urls.js';
+import { differenceOfUrls } from './peer-urls.ts';
 
 test('two spellings of an address are one peer URL', async () => {
   const compare = (host: string) =>

@@ -2,8 +2,8 @@
  * Compares two lists of peer URLs, first in canonical form and then with their hosts resolved to addresses. Like etcd, it retries
  * for a while when a host name does not resolve yet (a pod that is not registered).
  */
-import type { Clock } from '../../../base/platform/index.js';
-import { canonicalUrl } from '../../../base/stdx/index.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { canonicalUrl } from '../../../base/stdx/index.ts';
 
 /** Resolves a host to its address, or rejects. */
 export type HostResolver = (host: string) => Promise<string>;

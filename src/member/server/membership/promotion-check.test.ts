@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { Reason } from '../../../rpc/wire/index.js';
-import { PROMOTION_WAIT_MS } from '../limits.js';
-import { type LearnerProbeParts, probeLearner } from './promotion-check.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { Reason } from '../../../rpc/wire/index.ts';
+import { PROMOTION_WAIT_MS } from '../limits.ts';
+import { type LearnerProbeParts, probeLearner } from './promotion-check.ts';
 
 /** Probes a learner that has all 100 entries of its leader's log. */
 function probe(isBackendStalled = false, result = 'ok') {

@@ -3,13 +3,13 @@
  * progress.
  */
 
-import type { Clock } from '../../../base/platform/index.js';
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { EntryKind, type RaftNode } from '../../../raft/index.js';
-import { Reason, type Refusal } from '../../../rpc/wire/index.js';
-import { type Cluster, mayPromote } from '../../../store/membership/index.js';
-import type { Handovers } from '../handover/handovers.js';
-import { PROMOTION_POLL_MS, PROMOTION_WAIT_MS } from '../limits.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { EntryKind, type RaftNode } from '../../../raft/index.ts';
+import { Reason, type Refusal } from '../../../rpc/wire/index.ts';
+import { type Cluster, mayPromote } from '../../../store/membership/index.ts';
+import type { Handovers } from '../handover/handovers.ts';
+import { PROMOTION_POLL_MS, PROMOTION_WAIT_MS } from '../limits.ts';
 
 /** A learner may be promoted once it has this share of the leader's log (etcd's readyPercent). */
 const LEARNER_READY_SHARE = 0.9;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { etcdEntries } from '../../../../tests/support/fixtures/server/entry-format.js';
-import { Proposals } from '../proposals.js';
-import { Publication, type PublicationParts } from './publication.js';
+import { etcdEntries } from '../../../../tests/support/fixtures/server/entry-format.ts';
+import { Proposals } from '../proposals.ts';
+import { Publication, type PublicationParts } from './publication.ts';
 
 const ATTRIBUTES = { memberId: 5n, name: 'm', clientUrls: ['http://m:2379'] };
 

@@ -2,10 +2,10 @@
  * A starting member publishes its name and client URLs through the log. Once it has applied that entry, it has
  * everything that was committed before it started and begins to serve.
  */
-import { NOBODY, type RaftNode } from '../../../raft/index.js';
-import { MemberAttributes, RequestKind } from '../../../rpc/wire/index.js';
-import type { MemberParts } from '../member-parts.js';
-import type { Proposals } from '../proposals.js';
+import { NOBODY, type RaftNode } from '../../../raft/index.ts';
+import { MemberAttributes, RequestKind } from '../../../rpc/wire/index.ts';
+import type { MemberParts } from '../member-parts.ts';
+import type { Proposals } from '../proposals.ts';
 
 export interface PublicationParts extends Pick<MemberParts, 'node' | 'log' | 'machine' | 'incarnation'> {
   readonly proposals: Proposals;

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sha1 } from '../../../../tests/support/fixtures/server/member-fixture.js';
-import { Setting } from '../../../../tests/support/fixtures/server/reconfiguration-fixture.js';
-import { NOBODY } from '../../../raft/index.js';
-import { Reason } from '../../../rpc/wire/index.js';
+import { sha1 } from '../../../../tests/support/fixtures/server/member-fixture.ts';
+import { Setting } from '../../../../tests/support/fixtures/server/reconfiguration-fixture.ts';
+import { NOBODY } from '../../../raft/index.ts';
+import { Reason } from '../../../rpc/wire/index.ts';
 import {
   type Member as ClusterMember,
   computeMemberId,
   HEALTHY_AFTER_MS,
-} from '../../../store/membership/index.js';
+} from '../../../store/membership/index.ts';
 import {
   HAND_OVER_MS_MAX,
   HAND_OVER_POLL_MS,
   RECONFIGURATION_RETRY_MS,
   RECONFIGURATIONS_MAX,
-} from '../limits.js';
+} from '../limits.ts';
 
 test('an addition carries the new member, and responds once it is applied', () => {
   const setting = new Setting();

@@ -3,8 +3,8 @@
  * own id this way, and a member of a new cluster verifies that it has not been started before.
  */
 
-import type { HttpClient, HttpClientResponse, LogSink } from '../../../base/platform/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
+import type { HttpClient, HttpClientResponse, LogSink } from '../../../base/platform/index.ts';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
 
 export interface RemoteCluster {
   /** The URL of the member that responded. */

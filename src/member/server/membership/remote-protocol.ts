@@ -1,10 +1,10 @@
 /** Asks the members of a running cluster for their versions before this member joins. */
 
-import type { HttpClient, LogSink } from '../../../base/platform/index.js';
-import { type Member as ClusterMember, releaseProblem } from '../../../store/membership/index.js';
-import { OLD_PROTOCOL_REMEDY } from '../format-1.js';
-import { ASK_ABOUT_DOWNGRADE_MS, ASK_ABOUT_RELEASE_MS, ASK_TO_JOIN_MS } from '../limits.js';
-import type { MemberVersions } from '../peer-network.js';
+import type { HttpClient, LogSink } from '../../../base/platform/index.ts';
+import { type Member as ClusterMember, releaseProblem } from '../../../store/membership/index.ts';
+import { OLD_PROTOCOL_REMEDY } from '../format-1.ts';
+import { ASK_ABOUT_DOWNGRADE_MS, ASK_ABOUT_RELEASE_MS, ASK_TO_JOIN_MS } from '../limits.ts';
+import type { MemberVersions } from '../peer-network.ts';
 
 /** The range of 3.x minor versions that this member supports. */
 const MINOR_MIN = 5;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { Cluster } from '../../../store/membership/index.js';
-import { NO_NETWORK, type Peer } from '../peer-network.js';
-import { Roster } from './roster.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { Cluster } from '../../../store/membership/index.ts';
+import { NO_NETWORK, type Peer } from '../peer-network.ts';
+import { Roster } from './roster.ts';
 
 const SELF = 1n;
 

@@ -5,9 +5,9 @@
  * change is committed. If a peer reports the removal instead, that peer already knows, and the member stops at once.
  */
 
-import type { Clock, Timer } from '../../../base/platform/index.js';
-import type { Cluster } from '../../../store/membership/index.js';
-import type { PeerNetwork } from '../peer-network.js';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
+import type { Cluster } from '../../../store/membership/index.ts';
+import type { PeerNetwork } from '../peer-network.ts';
 
 /** How many election timeouts a removed member stays up. */
 const ELECTION_TIMEOUTS_STAYED = 2;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RepairDonor, type RepairDonorParts } from './repair-donor.js';
+import { RepairDonor, type RepairDonorParts } from './repair-donor.ts';
 
 const DAMAGED = 2n;
 

@@ -1,7 +1,7 @@
 /** How a damaged member and its peers talk. etcd members take no part. */
-import type { SnapshotMessage } from '../../../raft/index.js';
-import type { SnapshotWriter } from '../peer-network.js';
-import type { RepairRequest, ServingStatus } from './repair-responder.js';
+import type { SnapshotMessage } from '../../../raft/index.ts';
+import type { SnapshotWriter } from '../peer-network.ts';
+import type { RepairRequest, ServingStatus } from './repair-responder.ts';
 
 export type PeerStatus =
   | ServingStatus

@@ -1,5 +1,5 @@
 /** What a member offers to a damaged peer. */
-import type { LogOutline } from '../incarnation/log-outline.js';
+import type { LogOutline } from '../incarnation/log-outline.ts';
 
 /** What a member that takes part in Raft says about itself and its cluster. */
 export interface ServingStatus {

@@ -1,10 +1,10 @@
 /** Compares the database of a snapshot with the message that announced it. */
 
-import { MalformedError } from '../../../base/stdx/index.js';
-import type { Snapshot } from '../../../raft/index.js';
-import type { EtcdDatabase } from '../../../store/formats/index.js';
-import type { Cluster } from '../../../store/membership/index.js';
-import type { DatabaseAhead } from '../../../store/state-machine/index.js';
+import { MalformedError } from '../../../base/stdx/index.ts';
+import type { Snapshot } from '../../../raft/index.ts';
+import type { EtcdDatabase } from '../../../store/formats/index.ts';
+import type { Cluster } from '../../../store/membership/index.ts';
+import type { DatabaseAhead } from '../../../store/state-machine/index.ts';
 
 /** Returns how far the database is ahead of the message, if it is. `members` are those of the message. Throws MalformedError. */
 export function checkDatabase(

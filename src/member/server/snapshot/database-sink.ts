@@ -4,8 +4,8 @@
  * Either way the whole file is verified before the snapshot counts as complete.
  */
 
-import { concatBytes, copyOf, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { ArrivingFile } from '../../../store/bolt/index.js';
+import { concatBytes, copyOf, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { ArrivingFile } from '../../../store/bolt/index.ts';
 import {
   copyRecords,
   KEY_BUCKET,
@@ -14,14 +14,14 @@ import {
   readEtcdDatabase,
   readV2Store,
   writeAgreement,
-} from '../../../store/formats/index.js';
-import type { StagedBackend, StoreBuilder, Table } from '../../../store/mvcc/index.js';
-import { Persisted, writeProtocolChange } from '../../../store/state-machine/index.js';
-import type { SnapshotSink } from '../protocol.js';
-import { checkDatabase } from './check-database.js';
-import { SLICE_BYTES, SLICE_RECORDS, SPOOLED_BYTES } from './database-limits.js';
-import type { Spool } from './spool.js';
-import { type SnapshotIntakeParts, StateStaging } from './state-staging.js';
+} from '../../../store/formats/index.ts';
+import type { StagedBackend, StoreBuilder, Table } from '../../../store/mvcc/index.ts';
+import { Persisted, writeProtocolChange } from '../../../store/state-machine/index.ts';
+import type { SnapshotSink } from '../protocol.ts';
+import { checkDatabase } from './check-database.ts';
+import { SLICE_BYTES, SLICE_RECORDS, SPOOLED_BYTES } from './database-limits.ts';
+import type { Spool } from './spool.ts';
+import { type SnapshotIntakeParts, StateStaging } from './state-staging.ts';
 
 export class DatabaseSink implements SnapshotSink {
   readonly #parts: SnapshotIntakeParts;

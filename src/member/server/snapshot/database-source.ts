@@ -1,19 +1,19 @@
 /** Sends a view of the backend as an etcd database file. */
 
-import type { Clock } from '../../../base/platform/index.js';
-import { attempt, ByteWriter, whenLoaded } from '../../../base/stdx/index.js';
-import { SnapshotFileWriter } from '../../../store/formats/index.js';
-import type { BackendSnapshot } from '../../../store/mvcc/index.js';
-import type { Pace } from '../maintenance/pacing.js';
-import type { SnapshotSource } from '../protocol.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { attempt, ByteWriter, whenLoaded } from '../../../base/stdx/index.ts';
+import { SnapshotFileWriter } from '../../../store/formats/index.ts';
+import type { BackendSnapshot } from '../../../store/mvcc/index.ts';
+import type { Pace } from '../maintenance/pacing.ts';
+import type { SnapshotSource } from '../protocol.ts';
 import {
   MEASURE_BYTES,
   MEASURE_RECORDS,
   PAGES_BYTES_KEPT,
   SLICE_BYTES,
   SLICE_RECORDS,
-} from './database-limits.js';
-import { PacedChunks } from './paced-chunks.js';
+} from './database-limits.ts';
+import { PacedChunks } from './paced-chunks.ts';
 
 export class DatabaseSource implements SnapshotSource {
   readonly #view: BackendSnapshot;

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { etcdFormats, FollowerFixture } from '../../../../tests/support/fixtures/server/follower-fixture.js';
-import { concatBytes, decodeUtf8, encodeUtf8, Prng } from '../../../base/stdx/index.js';
-import type { Snapshot } from '../../../raft/index.js';
-import { BoltFile, bytesSource } from '../../../store/bolt/index.js';
-import { readEtcdDatabase, v2StoreOf } from '../../../store/formats/index.js';
-import { AgreedVersion, Downgrade, readIdentity } from '../../../store/state-machine/index.js';
-import { SNAPSHOT_REST_MS_MAX } from '../limits.js';
-import { MemorySpool } from './spool.js';
+import { etcdFormats, FollowerFixture } from '../../../../tests/support/fixtures/server/follower-fixture.ts';
+import { concatBytes, decodeUtf8, encodeUtf8, Prng } from '../../../base/stdx/index.ts';
+import type { Snapshot } from '../../../raft/index.ts';
+import { BoltFile, bytesSource } from '../../../store/bolt/index.ts';
+import { readEtcdDatabase, v2StoreOf } from '../../../store/formats/index.ts';
+import { AgreedVersion, Downgrade, readIdentity } from '../../../store/state-machine/index.ts';
+import { SNAPSHOT_REST_MS_MAX } from '../limits.ts';
+import { MemorySpool } from './spool.ts';
 
 /** The sizes of the follower's content and of the leader's snapshot. */
 const OLD = 30;

@@ -3,18 +3,18 @@
  * which is where etcd up to 3.6 reads it.
  */
 
-import type { Clock } from '../../../base/platform/index.js';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import { clusterVersionOf, v2StoreOf } from '../../../store/formats/index.js';
-import { Cluster } from '../../../store/membership/index.js';
-import type { BackendReader, BackendSnapshot } from '../../../store/mvcc/index.js';
-import { Persisted } from '../../../store/state-machine/index.js';
-import type { Pace } from '../maintenance/pacing.js';
-import type { SnapshotFormat, SnapshotSink, SnapshotSource } from '../protocol.js';
-import { DatabaseSink } from './database-sink.js';
-import { DatabaseSource } from './database-source.js';
-import type { OpenSpool } from './spool.js';
-import type { SnapshotIntakeParts } from './state-staging.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import { clusterVersionOf, v2StoreOf } from '../../../store/formats/index.ts';
+import { Cluster } from '../../../store/membership/index.ts';
+import type { BackendReader, BackendSnapshot } from '../../../store/mvcc/index.ts';
+import { Persisted } from '../../../store/state-machine/index.ts';
+import type { Pace } from '../maintenance/pacing.ts';
+import type { SnapshotFormat, SnapshotSink, SnapshotSource } from '../protocol.ts';
+import { DatabaseSink } from './database-sink.ts';
+import { DatabaseSource } from './database-source.ts';
+import type { OpenSpool } from './spool.ts';
+import type { SnapshotIntakeParts } from './state-staging.ts';
 
 export class EtcdSnapshots implements SnapshotFormat {
   readonly #openSpool: OpenSpool;

@@ -1,8 +1,8 @@
 /** Splits a snapshot into chunks for the network, one per event-loop iteration, paced to leave capacity for clients. */
-import type { Clock } from '../../../base/platform/index.js';
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { SNAPSHOT_CHUNK_BYTES } from '../limits.js';
-import type { Pace } from '../maintenance/pacing.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { SNAPSHOT_CHUNK_BYTES } from '../limits.ts';
+import type { Pace } from '../maintenance/pacing.ts';
 
 type Read = () => Uint8Array | Promise<void> | undefined;
 

@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { ByteReader } from '../../../base/stdx/index.js';
-import { EMPTY_CONF_STATE, type Snapshot } from '../../../raft/index.js';
-import { Store } from '../../../store/mvcc/index.js';
-import { MemoryBackend } from '../../../store/storage/index.js';
-import type { StagedState } from '../index.js';
-import { EtcdSnapshots } from './etcd-snapshots.js';
-import { MemorySpool } from './spool.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { ByteReader } from '../../../base/stdx/index.ts';
+import { EMPTY_CONF_STATE, type Snapshot } from '../../../raft/index.ts';
+import { Store } from '../../../store/mvcc/index.ts';
+import { MemoryBackend } from '../../../store/storage/index.ts';
+import type { StagedState } from '../index.ts';
+import { EtcdSnapshots } from './etcd-snapshots.ts';
+import { MemorySpool } from './spool.ts';
 
 /** Holds a folder for each version, with `N.c2s` for what was sent on each connection. */
 const RECORDED = process.env['QUOIN_ETCD_PEER'] ?? '';

@@ -1,14 +1,14 @@
 /** Sends and receives a member's snapshots. */
-import type { RaftEvent, Snapshot, SnapshotMessage } from '../../../raft/index.js';
-import type { FollowerPosition } from '../log/absences.js';
-import type { MemoryBudget } from '../maintenance/memory-budget.js';
-import type { StateMaintenance } from '../maintenance/state-maintenance.js';
-import type { MemberCounters } from '../member-counters.js';
-import type { MemberOptions, MemberParts } from '../member-parts.js';
-import { isWithinReach, type PeerNetwork, type SnapshotWriter } from '../peer-network.js';
-import type { SnapshotFormat } from '../protocol.js';
-import { SnapshotReceiver } from './snapshot-receiver.js';
-import { SnapshotSender } from './snapshot-sender.js';
+import type { RaftEvent, Snapshot, SnapshotMessage } from '../../../raft/index.ts';
+import type { FollowerPosition } from '../log/absences.ts';
+import type { MemoryBudget } from '../maintenance/memory-budget.ts';
+import type { StateMaintenance } from '../maintenance/state-maintenance.ts';
+import type { MemberCounters } from '../member-counters.ts';
+import type { MemberOptions, MemberParts } from '../member-parts.ts';
+import { isWithinReach, type PeerNetwork, type SnapshotWriter } from '../peer-network.ts';
+import type { SnapshotFormat } from '../protocol.ts';
+import { SnapshotReceiver } from './snapshot-receiver.ts';
+import { SnapshotSender } from './snapshot-sender.ts';
 
 export interface ExchangeParts
   extends Pick<MemberParts, 'node' | 'log' | 'machine' | 'backend' | 'clock' | 'sink' | 'events'> {

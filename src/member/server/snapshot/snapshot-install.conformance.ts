@@ -4,10 +4,10 @@ import { test } from 'node:test';
 import {
   FollowerFixture,
   type FollowerFormats,
-} from '../../../../tests/support/fixtures/server/follower-fixture.js';
-import { ByteWriter, encodeUtf8, Prng } from '../../../base/stdx/index.js';
-import { EVENT_DELETE, EVENT_PUT, WatchableStore, type WatchSink } from '../../../store/mvcc/index.js';
-import { readIdentity } from '../../../store/state-machine/index.js';
+} from '../../../../tests/support/fixtures/server/follower-fixture.ts';
+import { ByteWriter, encodeUtf8, Prng } from '../../../base/stdx/index.ts';
+import { EVENT_DELETE, EVENT_PUT, WatchableStore, type WatchSink } from '../../../store/mvcc/index.ts';
+import { readIdentity } from '../../../store/state-machine/index.ts';
 
 /** The sizes of the follower's content and of the leader's snapshot. */
 const OLD = 30;

@@ -1,4 +1,4 @@
-import { etcdFormats } from '../../../../tests/support/fixtures/server/follower-fixture.js';
-import { testSnapshotInstall } from './snapshot-install.conformance.js';
+import { etcdFormats } from '../../../../tests/support/fixtures/server/follower-fixture.ts';
+import { testSnapshotInstall } from './snapshot-install.conformance.ts';
 
 testSnapshotInstall(etcdFormats());

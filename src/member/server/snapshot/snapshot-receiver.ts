@@ -5,19 +5,19 @@
  * backend and installs it.
  */
 
-import { type Clock, durationText, type LogSink } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
-import type { Snapshot, SnapshotMessage } from '../../../raft/index.js';
-import type { ReplaceableBackend, StoreBuilder } from '../../../store/mvcc/index.js';
-import { type Identity, readStatePoint, type StateMachine } from '../../../store/state-machine/index.js';
-import type { SnapshotMarker } from '../../../store/storage/index.js';
-import { SNAPSHOT_REST_MS, SNAPSHOT_REST_MS_MAX } from '../limits.js';
-import { leaseBytesFor, type MemoryBudget } from '../maintenance/memory-budget.js';
-import type { MemberCounters } from '../member-counters.js';
-import type { MemberEvents } from '../member-parts.js';
-import type { SnapshotWriter } from '../peer-network.js';
-import type { SnapshotFormat, SnapshotSink } from '../protocol.js';
-import type { StagedState } from './state-staging.js';
+import { type Clock, durationText, type LogSink } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
+import type { Snapshot, SnapshotMessage } from '../../../raft/index.ts';
+import type { ReplaceableBackend, StoreBuilder } from '../../../store/mvcc/index.ts';
+import { type Identity, readStatePoint, type StateMachine } from '../../../store/state-machine/index.ts';
+import type { SnapshotMarker } from '../../../store/storage/index.ts';
+import { SNAPSHOT_REST_MS, SNAPSHOT_REST_MS_MAX } from '../limits.ts';
+import { leaseBytesFor, type MemoryBudget } from '../maintenance/memory-budget.ts';
+import type { MemberCounters } from '../member-counters.ts';
+import type { MemberEvents } from '../member-parts.ts';
+import type { SnapshotWriter } from '../peer-network.ts';
+import type { SnapshotFormat, SnapshotSink } from '../protocol.ts';
+import type { StagedState } from './state-staging.ts';
 
 export interface SnapshotReceiverParts {
   readonly identity: Identity;

@@ -4,11 +4,11 @@ import {
   etcdFormats,
   FollowerFixture,
   KeptNetwork,
-} from '../../../../tests/support/fixtures/server/follower-fixture.js';
-import { EMPTY_BYTES, Prng } from '../../../base/stdx/index.js';
-import type { SnapshotMessage } from '../../../raft/index.js';
-import { SNAPSHOT_RETRY_MS, SNAPSHOT_SENDS_MAX } from '../limits.js';
-import { SnapshotSender } from './snapshot-sender.js';
+} from '../../../../tests/support/fixtures/server/follower-fixture.ts';
+import { EMPTY_BYTES, Prng } from '../../../base/stdx/index.ts';
+import type { SnapshotMessage } from '../../../raft/index.ts';
+import { SNAPSHOT_RETRY_MS, SNAPSHOT_SENDS_MAX } from '../limits.ts';
+import { SnapshotSender } from './snapshot-sender.ts';
 
 async function setUp() {
   const fixture = new FollowerFixture(new Prng(3), 'm1', { snapshotCount: 1000 });

@@ -1,7 +1,7 @@
 /** Buffers those pages of an incoming database file that can only be read once it is complete. */
 
-import { concatBytes } from '../../../base/stdx/index.js';
-import type { BoltSource } from '../../../store/bolt/index.js';
+import { concatBytes } from '../../../base/stdx/index.ts';
+import type { BoltSource } from '../../../store/bolt/index.ts';
 
 export interface Spool extends BoltSource {
   /** Appends the chunk, which must not change any more. Calls do not overlap, and none comes after the first `read`. */

@@ -4,17 +4,17 @@
  * and durable. After a crash, a staged snapshot without that record is incomplete.
  */
 
-import type { Clock } from '../../../base/platform/index.js';
-import { assert, MalformedError } from '../../../base/stdx/index.js';
-import { type Snapshot, sameConfState } from '../../../raft/index.js';
-import type { BackendTransaction, StagedBackend, StoreBuilder, Table } from '../../../store/mvcc/index.js';
-import { type Identity, readStatePoint } from '../../../store/state-machine/index.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { assert, MalformedError } from '../../../base/stdx/index.ts';
+import { type Snapshot, sameConfState } from '../../../raft/index.ts';
+import type { BackendTransaction, StagedBackend, StoreBuilder, Table } from '../../../store/mvcc/index.ts';
+import { type Identity, readStatePoint } from '../../../store/state-machine/index.ts';
 import {
   SNAPSHOT_COMMIT_BYTES,
   SNAPSHOT_COMMIT_RECORDS,
   SNAPSHOT_COMMITS_MAX,
   SNAPSHOT_LOAD_SLICE_MS,
-} from '../limits.js';
+} from '../limits.ts';
 
 interface StagedRecord {
   readonly table: Table;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DiskStalls, type DiskStallsParts } from './disk-stalls.js';
+import { DiskStalls, type DiskStallsParts } from './disk-stalls.ts';
 
 /** Returns the judge after a write to the log has hung for `ms`. With `isOvertaken`, the others have committed its entry. */
 function after(ms: number, isOvertaken = false, recentSeconds = 0): DiskStalls {

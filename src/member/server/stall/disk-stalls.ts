@@ -1,11 +1,11 @@
 /** Judges whether a member's disks are slow or stalled (docs/decisions/0023-a-stalled-disk.md). No other code compares their times. */
-import type { MemoryPlan } from '../../../base/memory/index.js';
-import type { Clock } from '../../../base/platform/index.js';
-import type { RaftNode } from '../../../raft/index.js';
-import { requestTimeoutFor } from '../limits.js';
-import type { LogWriter } from '../log/log-writer.js';
-import type { StateMaintenance } from '../maintenance/state-maintenance.js';
-import type { MemberCounters } from '../member-counters.js';
+import type { MemoryPlan } from '../../../base/memory/index.ts';
+import type { Clock } from '../../../base/platform/index.ts';
+import type { RaftNode } from '../../../raft/index.ts';
+import { requestTimeoutFor } from '../limits.ts';
+import type { LogWriter } from '../log/log-writer.ts';
+import type { StateMaintenance } from '../maintenance/state-maintenance.ts';
+import type { MemberCounters } from '../member-counters.ts';
 import {
   LAG_MS_MIN,
   OVERDUE_ELECTIONS,
@@ -15,7 +15,7 @@ import {
   STALL_ELECTIONS,
   STUCK_LOG_MS,
   VOTE_HEARTBEATS,
-} from './limits.js';
+} from './limits.ts';
 
 export interface DiskStallsOptions {
   readonly heartbeatMs: number;

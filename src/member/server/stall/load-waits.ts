@@ -1,7 +1,7 @@
 /** Waits for a load from the database's disk (docs/decisions/0027-cold-pages.md). */
-import type { Clock, Timer } from '../../../base/platform/index.js';
-import type { Store } from '../../../store/mvcc/index.js';
-import { HUNG_LOAD_MS } from './limits.js';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
+import type { Store } from '../../../store/mvcc/index.ts';
+import { HUNG_LOAD_MS } from './limits.ts';
 
 type Loader = Pick<Store, 'loadingMs'>;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { StalledLeader, type StalledLeaderParts } from './stalled-leader.js';
+import { StalledLeader, type StalledLeaderParts } from './stalled-leader.ts';
 
 type Disk = 'log' | 'backend';
 

@@ -3,19 +3,19 @@
  * stall, because afterwards its own clients have to move. It hands over only for a member whose disk is better. If shared storage
  * stalls all members, a change of leader helps nobody.
  */
-import type { LogSink } from '../../../base/platform/index.js';
-import { NOBODY, type NodeId, type ProgressStatus, type RaftNode } from '../../../raft/index.js';
-import type { TurningAway } from '../away/turning-away.js';
-import type { Handovers } from '../handover/handovers.js';
-import { isWithinReach, type PeerNetwork } from '../peer-network.js';
-import type { DiskStalls } from './disk-stalls.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { NOBODY, type NodeId, type ProgressStatus, type RaftNode } from '../../../raft/index.ts';
+import type { TurningAway } from '../away/turning-away.ts';
+import type { Handovers } from '../handover/handovers.ts';
+import { isWithinReach, type PeerNetwork } from '../peer-network.ts';
+import type { DiskStalls } from './disk-stalls.ts';
 import {
   HANDOVER_BACKLOG_SHARE,
   LAG_RECOVERY_SHARE,
   LAGGING_MS_MAX,
   REPORTS_ELECTIONS,
   STALL_GRACE_ELECTIONS,
-} from './limits.js';
+} from './limits.ts';
 
 export interface StalledLeaderParts {
   readonly node: RaftNode;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readCommandLine, type Settings } from './command-line.js';
-import { GATEWAY } from './gateway-command.js';
-import { GRPC_PROXY } from './grpc-proxy-command.js';
+import { readCommandLine, type Settings } from './command-line.ts';
+import { GATEWAY } from './gateway-command.ts';
+import { GRPC_PROXY } from './grpc-proxy-command.ts';
 
 test('flags may stand on either side of "start", but do not replace it', () => {
   for (const command of [GATEWAY, GRPC_PROXY]) {

@@ -1,14 +1,14 @@
 /** The command lines of `quoin gateway` and `quoin grpc-proxy`: etcd's flags, help, and error messages. */
 
-import { findCommand } from '../../../base/flags/command-tree.js';
-import { type HelpGroup, helpSections } from '../../../base/flags/help-groups.js';
+import { findCommand } from '../../../base/flags/command-tree.ts';
+import { type HelpGroup, helpSections } from '../../../base/flags/help-groups.ts';
 import {
   parseToolFlags,
   type ToolFlag,
   ToolFlagError,
   type ToolFlagValue,
-} from '../../../base/flags/pflag.js';
-import { durationText } from '../../../base/platform/index.js';
+} from '../../../base/flags/pflag.ts';
+import { durationText } from '../../../base/platform/index.ts';
 
 export interface ProxyFlag extends ToolFlag {
   /** A typical value. */

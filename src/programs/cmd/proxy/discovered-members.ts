@@ -1,12 +1,12 @@
 /** The members that a domain's SRV records name, as etcd's proxies look for them. */
 
-import type { LogSink } from '../../../base/platform/index.js';
-import type { Target } from '../../../clients/proxy/index.js';
-import { connectedByTls } from '../../../host/node/net/connector.js';
-import { NodeServiceResolver } from '../../../host/node/net/service-resolver.js';
-import { ReloadingFiles } from '../../../host/node/tls/reloading-files.js';
-import { settingsToConnect } from '../../../host/node/tls/settings.js';
-import type { Settings } from './command-line.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import type { Target } from '../../../clients/proxy/index.ts';
+import { connectedByTls } from '../../../host/node/net/connector.ts';
+import { NodeServiceResolver } from '../../../host/node/net/service-resolver.ts';
+import { ReloadingFiles } from '../../../host/node/tls/reloading-files.ts';
+import { settingsToConnect } from '../../../host/node/tls/settings.ts';
+import type { Settings } from './command-line.ts';
 
 export interface DiscoveredMember extends Target {
   readonly isSecure: boolean;

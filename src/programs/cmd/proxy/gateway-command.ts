@@ -1,4 +1,4 @@
-import { flag, type ProxyCommand } from './command-line.js';
+import { flag, type ProxyCommand } from './command-line.ts';
 
 export const GATEWAY: ProxyCommand = {
   name: 'gateway',

@@ -1,4 +1,4 @@
-import { flag, type ProxyCommand, type ProxyFlag } from './command-line.js';
+import { flag, type ProxyCommand, type ProxyFlag } from './command-line.ts';
 
 const MEBIBYTE = 1024 * 1024;
 

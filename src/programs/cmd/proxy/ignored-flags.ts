@@ -1,6 +1,6 @@
 /** Warnings for the flags of a proxy that do not have the effect that their user expects. */
-import type { LogSink } from '../../../base/platform/index.js';
-import type { Settings } from './command-line.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import type { Settings } from './command-line.ts';
 
 /** An empty value turns these off, and often means that an environment variable was missing. */
 const PROTECTIONS = [

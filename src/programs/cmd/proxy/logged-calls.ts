@@ -1,10 +1,10 @@
 /** `--experimental-enable-grpc-logging`: logs each message of each call, in etcd's format. */
 
-import type { LogSink } from '../../../base/platform/index.js';
-import { joinPieces, MalformedError, type Piece } from '../../../base/stdx/index.js';
-import { writeJson } from '../../../member/api/gateway/json-writer.js';
-import type { MethodHandler, ServiceTable, StreamCall } from '../../../rpc/transport/index.js';
-import { type MessageType, RPC_METHODS, type RpcMethod } from '../../../rpc/wire/index.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { joinPieces, MalformedError, type Piece } from '../../../base/stdx/index.ts';
+import { writeJson } from '../../../member/api/gateway/json-writer.ts';
+import type { MethodHandler, ServiceTable, StreamCall } from '../../../rpc/transport/index.ts';
+import { type MessageType, RPC_METHODS, type RpcMethod } from '../../../rpc/wire/index.ts';
 
 type OnMessage = StreamCall['onMessage'];
 

@@ -1,21 +1,21 @@
 /** The members behind a gRPC proxy, and the connections to them. */
 
-import type { LogSink } from '../../../base/platform/index.js';
+import type { LogSink } from '../../../base/platform/index.ts';
 import {
   Client,
   Engine,
   type EngineOptions,
   parseEndpoints,
   syncEndpoints,
-} from '../../../clients/client/index.js';
-import { nodePorts } from '../../../host/node/client/node-ports.js';
-import { followPlan } from '../../../host/node/runtime/memory-limit.js';
-import { ReloadingFiles } from '../../../host/node/tls/reloading-files.js';
-import { settingsToConnect } from '../../../host/node/tls/settings.js';
-import { CommandLineError, type Settings } from './command-line.js';
-import { discoveredMembers, urlOf } from './discovered-members.js';
-import { noteIgnored } from './ignored-flags.js';
-import { tlsToMembers } from './proxy-tls.js';
+} from '../../../clients/client/index.ts';
+import { nodePorts } from '../../../host/node/client/node-ports.ts';
+import { followPlan } from '../../../host/node/runtime/memory-limit.ts';
+import { ReloadingFiles } from '../../../host/node/tls/reloading-files.ts';
+import { settingsToConnect } from '../../../host/node/tls/settings.ts';
+import { CommandLineError, type Settings } from './command-line.ts';
+import { discoveredMembers, urlOf } from './discovered-members.ts';
+import { noteIgnored } from './ignored-flags.ts';
+import { tlsToMembers } from './proxy-tls.ts';
 
 /** The same interval as the client's. etcd allows one ping every five seconds. */
 const PING_INTERVAL_MS = 5000;

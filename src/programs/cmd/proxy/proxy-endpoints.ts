@@ -1,23 +1,23 @@
 /** A proxy's HTTP endpoints: its own health and metrics, and the cluster's. */
 
-import type { HttpResponse, Refusals } from '../../../base/platform/index.js';
-import { EtcdError } from '../../../clients/client/index.js';
-import type { ProxyCounters } from '../../../clients/proxy/index.js';
-import { gzip } from '../../../host/node/gzip.js';
-import { NodeHttpClient } from '../../../host/node/http/http-client.js';
-import { RuntimeMetrics } from '../../../host/node/runtime/runtime-metrics.js';
-import { SharedScrapes } from '../../../member/api/http/shared-scrapes.js';
+import type { HttpResponse, Refusals } from '../../../base/platform/index.ts';
+import { EtcdError } from '../../../clients/client/index.ts';
+import type { ProxyCounters } from '../../../clients/proxy/index.ts';
+import { gzip } from '../../../host/node/gzip.ts';
+import { NodeHttpClient } from '../../../host/node/http/http-client.ts';
+import { RuntimeMetrics } from '../../../host/node/runtime/runtime-metrics.ts';
+import { SharedScrapes } from '../../../member/api/http/shared-scrapes.ts';
 import {
   type Endpoint,
   METHOD_NOT_ALLOWED,
   metricsEndpoint,
   writeBuildInfo,
   writeRefusalMetrics,
-} from '../../../member/api/index.js';
-import { CallMetrics } from '../../../member/api/metrics/call-metrics.js';
-import type { Exposition } from '../../../member/api/metrics/exposition.js';
-import type { CallCounters, ServiceTable } from '../../../rpc/transport/index.js';
-import type { ProxiedMembers } from './proxied-members.js';
+} from '../../../member/api/index.ts';
+import { CallMetrics } from '../../../member/api/metrics/call-metrics.ts';
+import type { Exposition } from '../../../member/api/metrics/exposition.ts';
+import type { CallCounters, ServiceTable } from '../../../rpc/transport/index.ts';
+import type { ProxiedMembers } from './proxied-members.ts';
 
 export interface ProxyEndpointParts {
   readonly members: ProxiedMembers;

@@ -1,14 +1,14 @@
 /** The ports for callers of the gRPC proxy, and for its monitoring. */
 
-import type { LogSink, Refusals } from '../../../base/platform/index.js';
-import { type MemberUrl, parseMemberUrl } from '../../../host/config/urls.js';
-import { HeldListeners, type Serving } from '../../../host/embed/listeners/held-listeners.js';
-import { OpenConnections } from '../../../host/node/net/open-connections.js';
-import { followPlan } from '../../../host/node/runtime/memory-limit.js';
-import { fileDescriptorLimit } from '../../../host/node/runtime/runtime-metrics.js';
-import type { ReloadingFiles } from '../../../host/node/tls/reloading-files.js';
-import { CommandLineError, type Settings } from './command-line.js';
-import { parseHostPort } from './host-port.js';
+import type { LogSink, Refusals } from '../../../base/platform/index.ts';
+import { type MemberUrl, parseMemberUrl } from '../../../host/config/urls.ts';
+import { HeldListeners, type Serving } from '../../../host/embed/listeners/held-listeners.ts';
+import { OpenConnections } from '../../../host/node/net/open-connections.ts';
+import { followPlan } from '../../../host/node/runtime/memory-limit.ts';
+import { fileDescriptorLimit } from '../../../host/node/runtime/runtime-metrics.ts';
+import type { ReloadingFiles } from '../../../host/node/tls/reloading-files.ts';
+import { CommandLineError, type Settings } from './command-line.ts';
+import { parseHostPort } from './host-port.ts';
 
 const UINT32_MAX = 2 ** 32 - 1;
 /** How long a shutdown waits for outstanding responses, as in etcd. */

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { TestAuthority } from '../../../../tests/support/harness/pki.js';
-import type { LogSink } from '../../../base/platform/index.js';
-import { readCommandLine, type Settings } from './command-line.js';
-import { GRPC_PROXY } from './grpc-proxy-command.js';
-import { noteEmptyProtections } from './ignored-flags.js';
-import { tlsToCallers, tlsToMembers } from './proxy-tls.js';
+import { TestAuthority } from '../../../../tests/support/harness/pki.ts';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { readCommandLine, type Settings } from './command-line.ts';
+import { GRPC_PROXY } from './grpc-proxy-command.ts';
+import { noteEmptyProtections } from './ignored-flags.ts';
+import { tlsToCallers, tlsToMembers } from './proxy-tls.ts';
 
 const settingsOf = (...words: string[]): Settings =>
   readCommandLine(GRPC_PROXY, ['start', ...words]) as Settings;

@@ -2,15 +2,15 @@
 
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
-import type { LogSink } from '../../../base/platform/index.js';
-import { commonNameOf } from '../../../host/node/tls/certificate-names.js';
-import { CipherSuiteError, cipherList } from '../../../host/node/tls/cipher-suites.js';
-import type { PairFile } from '../../../host/node/tls/pair-problem.js';
-import { ReloadingFiles } from '../../../host/node/tls/reloading-files.js';
-import { selfSignedPair } from '../../../host/node/tls/self-signed.js';
-import { settingsToConnect, type TlsVersion, type TlsVersions } from '../../../host/node/tls/settings.js';
-import { CommandLineError, type Settings } from './command-line.js';
-import { noteIgnored } from './ignored-flags.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { commonNameOf } from '../../../host/node/tls/certificate-names.ts';
+import { CipherSuiteError, cipherList } from '../../../host/node/tls/cipher-suites.ts';
+import type { PairFile } from '../../../host/node/tls/pair-problem.ts';
+import { ReloadingFiles } from '../../../host/node/tls/reloading-files.ts';
+import { selfSignedPair } from '../../../host/node/tls/self-signed.ts';
+import { settingsToConnect, type TlsVersion, type TlsVersions } from '../../../host/node/tls/settings.ts';
+import { CommandLineError, type Settings } from './command-line.ts';
+import { noteIgnored } from './ignored-flags.ts';
 
 /** Undefined if the members are asked in plain text. */
 export function tlsToMembers(settings: Settings, log: LogSink): ReloadingFiles | undefined {

@@ -1,23 +1,23 @@
 /** `quoin gateway start`. */
 
 import { createServer, type Socket } from 'node:net';
-import type { LogSink } from '../../../base/platform/index.js';
-import { refuseCredentials } from '../../../clients/client/index.js';
-import { addressOf, Gateway, type Target } from '../../../clients/proxy/index.js';
-import { systemClock } from '../../../host/node/clock.js';
-import { bind } from '../../../host/node/net/bind-address.js';
-import { dial } from '../../../host/node/net/dial.js';
-import { addressesOf } from '../../../host/node/net/host-resolver.js';
-import { OpenConnections } from '../../../host/node/net/open-connections.js';
-import { SocketStream } from '../../../host/node/net/socket-stream.js';
-import { CLIENT_KEEPALIVE } from '../../../host/node/net/tcp-keepalive.js';
-import { systemRandom } from '../../../host/node/random.js';
-import { followPlan } from '../../../host/node/runtime/memory-limit.js';
-import { fileDescriptorLimit } from '../../../host/node/runtime/runtime-metrics.js';
-import { CommandLineError, type Settings } from './command-line.js';
-import { discoveredMembers } from './discovered-members.js';
-import { type HostPort, parseHostPort, withoutScheme } from './host-port.js';
-import { noteIgnored } from './ignored-flags.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { refuseCredentials } from '../../../clients/client/index.ts';
+import { addressOf, Gateway, type Target } from '../../../clients/proxy/index.ts';
+import { systemClock } from '../../../host/node/clock.ts';
+import { bind } from '../../../host/node/net/bind-address.ts';
+import { dial } from '../../../host/node/net/dial.ts';
+import { addressesOf } from '../../../host/node/net/host-resolver.ts';
+import { OpenConnections } from '../../../host/node/net/open-connections.ts';
+import { SocketStream } from '../../../host/node/net/socket-stream.ts';
+import { CLIENT_KEEPALIVE } from '../../../host/node/net/tcp-keepalive.ts';
+import { systemRandom } from '../../../host/node/random.ts';
+import { followPlan } from '../../../host/node/runtime/memory-limit.ts';
+import { fileDescriptorLimit } from '../../../host/node/runtime/runtime-metrics.ts';
+import { CommandLineError, type Settings } from './command-line.ts';
+import { discoveredMembers } from './discovered-members.ts';
+import { type HostPort, parseHostPort, withoutScheme } from './host-port.ts';
+import { noteIgnored } from './ignored-flags.ts';
 
 /** A socket is paused while about this much of its input waits to be written to the other one. */
 const UNRELAYED_BYTES = 96 * 1024;

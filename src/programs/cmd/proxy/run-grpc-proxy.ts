@@ -1,10 +1,10 @@
 /** `quoin grpc-proxy start`: the proxy, its listeners and its connections to the members. */
 
 import { hostname } from 'node:os';
-import type { LogSink } from '../../../base/platform/index.js';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import type { Client } from '../../../clients/client/index.js';
-import { refuseCredentials } from '../../../clients/client/index.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import type { Client } from '../../../clients/client/index.ts';
+import { refuseCredentials } from '../../../clients/client/index.ts';
 import {
   GrpcProxy,
   ListedProxies,
@@ -12,24 +12,24 @@ import {
   Registration,
   STALL_MS,
   Upstream,
-} from '../../../clients/proxy/index.js';
-import type { Serving } from '../../../host/embed/listeners/held-listeners.js';
-import { answerHttp2 } from '../../../host/embed/listeners/http2-exchange.js';
-import { systemClock } from '../../../host/node/clock.js';
-import { gunzip } from '../../../host/node/gunzip.js';
-import { createHttpServer } from '../../../host/node/http/http-server.js';
-import { followPlan } from '../../../host/node/runtime/memory-limit.js';
-import { sourceStackOf } from '../../../host/node/source-lines.js';
-import { HttpRouter, OpenEndedCalls, overloaded } from '../../../member/api/index.js';
-import { CallCounters, Intake, type ServiceTable, WriteProgress } from '../../../rpc/transport/index.js';
-import { WRITE_PATHS } from '../../../rpc/wire/index.js';
-import { CommandLineError, type Settings } from './command-line.js';
-import { parseHostPort } from './host-port.js';
-import { loggedServices } from './logged-calls.js';
-import { ProxiedMembers } from './proxied-members.js';
-import { type ProxyEndpointParts, proxyEndpoints } from './proxy-endpoints.js';
-import { ProxyListeners } from './proxy-listeners.js';
-import { tlsToCallers } from './proxy-tls.js';
+} from '../../../clients/proxy/index.ts';
+import type { Serving } from '../../../host/embed/listeners/held-listeners.ts';
+import { answerHttp2 } from '../../../host/embed/listeners/http2-exchange.ts';
+import { systemClock } from '../../../host/node/clock.ts';
+import { gunzip } from '../../../host/node/gunzip.ts';
+import { createHttpServer } from '../../../host/node/http/http-server.ts';
+import { followPlan } from '../../../host/node/runtime/memory-limit.ts';
+import { sourceStackOf } from '../../../host/node/source-lines.ts';
+import { HttpRouter, OpenEndedCalls, overloaded } from '../../../member/api/index.ts';
+import { CallCounters, Intake, type ServiceTable, WriteProgress } from '../../../rpc/transport/index.ts';
+import { WRITE_PATHS } from '../../../rpc/wire/index.ts';
+import { CommandLineError, type Settings } from './command-line.ts';
+import { parseHostPort } from './host-port.ts';
+import { loggedServices } from './logged-calls.ts';
+import { ProxiedMembers } from './proxied-members.ts';
+import { type ProxyEndpointParts, proxyEndpoints } from './proxy-endpoints.ts';
+import { ProxyListeners } from './proxy-listeners.ts';
+import { tlsToCallers } from './proxy-tls.ts';
 
 /** grpc-go's limit of what a server takes, which etcd's proxy leaves as it is. */
 const RECEIVE_BYTES = 4 * 1024 * 1024;

@@ -3,22 +3,22 @@
  * codes.
  */
 
-import type { LogSink } from '../../../base/platform/index.js';
-import { withoutPasswords } from '../../../base/stdx/index.js';
-import { guardMemory } from '../../../host/node/runtime/memory-guard.js';
-import { followPlan } from '../../../host/node/runtime/memory-limit.js';
-import { paceOldGeneration } from '../../../host/node/runtime/old-generation.js';
-import { boundYoungGeneration } from '../../../host/node/runtime/young-generation.js';
-import { notifyServiceManager } from '../../../host/node/service-manager.js';
-import { showSourcesInCrashes } from '../../../host/node/source-lines.js';
-import { openReadableLog } from '../../tool/terminal-log.js';
-import { onShutdownSignal } from '../signals.js';
-import { CommandLineError, type ProxyCommand, readCommandLine, type Settings } from './command-line.js';
-import { GATEWAY } from './gateway-command.js';
-import { GRPC_PROXY } from './grpc-proxy-command.js';
-import { noteEmptyProtections } from './ignored-flags.js';
-import { runGateway } from './run-gateway.js';
-import { runGrpcProxy } from './run-grpc-proxy.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { withoutPasswords } from '../../../base/stdx/index.ts';
+import { guardMemory } from '../../../host/node/runtime/memory-guard.ts';
+import { followPlan } from '../../../host/node/runtime/memory-limit.ts';
+import { paceOldGeneration } from '../../../host/node/runtime/old-generation.ts';
+import { boundYoungGeneration } from '../../../host/node/runtime/young-generation.ts';
+import { notifyServiceManager } from '../../../host/node/service-manager.ts';
+import { showSourcesInCrashes } from '../../../host/node/source-lines.ts';
+import { openReadableLog } from '../../tool/terminal-log.ts';
+import { onShutdownSignal } from '../signals.ts';
+import { CommandLineError, type ProxyCommand, readCommandLine, type Settings } from './command-line.ts';
+import { GATEWAY } from './gateway-command.ts';
+import { GRPC_PROXY } from './grpc-proxy-command.ts';
+import { noteEmptyProtections } from './ignored-flags.ts';
+import { runGateway } from './run-gateway.ts';
+import { runGrpcProxy } from './run-grpc-proxy.ts';
 
 interface Program {
   readonly command: ProxyCommand;

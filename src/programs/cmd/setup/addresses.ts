@@ -2,8 +2,8 @@
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect, createServer, isIP, type Server } from 'node:net';
-import { canonicalAddress } from '../../../base/stdx/index.js';
-import { CommandError } from '../../tool/command-error.js';
+import { canonicalAddress } from '../../../base/stdx/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
 
 const CLIENT_PORT = 2379;
 /** The peer port and the metrics port follow the client port. */

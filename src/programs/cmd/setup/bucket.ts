@@ -1,9 +1,9 @@
 /** What `init` and `join` need to know about an archive. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { backupKeysOf, type ClusterFile } from '../../../host/cluster-file/index.js';
-import type { RestoreConfig } from '../../../host/config/backup.js';
-import { type Location, LocationError, parseLocation } from '../../../host/node/backup/location.js';
-import { openArchive } from '../../../host/node/backup/open-archive.js';
+import { backupKeysOf, type ClusterFile } from '../../../host/cluster-file/index.ts';
+import type { RestoreConfig } from '../../../host/config/backup.ts';
+import { type Location, LocationError, parseLocation } from '../../../host/node/backup/location.ts';
+import { openArchive } from '../../../host/node/backup/open-archive.ts';
 import {
   type Archive,
   BackupError,
@@ -11,11 +11,11 @@ import {
   REVISION_STEP,
   restoredRevision,
   summarizeAll,
-} from '../../../member/backup/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { bumpTo } from '../../utl/commands/backup-bump.js';
-import { statusOfFile } from '../../utl/commands/snapshot-status.js';
-import type { Host } from './host.js';
+} from '../../../member/backup/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { bumpTo } from '../../utl/commands/backup-bump.ts';
+import { statusOfFile } from '../../utl/commands/snapshot-status.ts';
+import type { Host } from './host.ts';
 
 /** A busy cluster uploads every second. */
 const GROWTH_MS = 4000;

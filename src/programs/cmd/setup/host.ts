@@ -12,9 +12,9 @@ import {
 import { homedir, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type Document, parseDocument, stringify } from 'yaml';
-import type { Arguments } from '../../../base/flags/arguments.js';
-import { ToolFlagError } from '../../../base/flags/index.js';
-import { shellWord } from '../../../base/stdx/index.js';
+import type { Arguments } from '../../../base/flags/arguments.ts';
+import { ToolFlagError } from '../../../base/flags/index.ts';
+import { shellWord } from '../../../base/stdx/index.ts';
 import {
   authorityPem,
   backupKeysOf,
@@ -22,16 +22,16 @@ import {
   clusterFileText,
   isAuthorityOf,
   readClusterFile,
-} from '../../../host/cluster-file/index.js';
-import { parseConfigFile } from '../../../host/config/config-file.js';
-import { clearRestore, removeRestoreFolders, restoreFolder } from '../../../host/data-dir/backup/folders.js';
-import { layoutOf } from '../../../host/data-dir/takeover/layout.js';
-import { useBackupCredentials } from '../../../host/node/backup/credentials-file.js';
-import { publish, publishContent, syncParents } from '../../../host/node/fs/publish.js';
-import { INCARNATION_NAME } from '../../../member/lifecycle/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { type Address, listeningFor, METRICS, PEER, parseAddress, urlOf } from './addresses.js';
-import { CONFIG_DIR, DATA_DIR, Service } from './service.js';
+} from '../../../host/cluster-file/index.ts';
+import { parseConfigFile } from '../../../host/config/config-file.ts';
+import { clearRestore, removeRestoreFolders, restoreFolder } from '../../../host/data-dir/backup/folders.ts';
+import { layoutOf } from '../../../host/data-dir/takeover/layout.ts';
+import { useBackupCredentials } from '../../../host/node/backup/credentials-file.ts';
+import { publish, publishContent, syncParents } from '../../../host/node/fs/publish.ts';
+import { INCARNATION_NAME } from '../../../member/lifecycle/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { type Address, listeningFor, METRICS, PEER, parseAddress, urlOf } from './addresses.ts';
+import { CONFIG_DIR, DATA_DIR, Service } from './service.ts';
 
 const PUBLIC = 0o644;
 

@@ -1,34 +1,34 @@
 /** `quoin init` draws the secret, and creates the first member's data by running it once, without clients. */
 import { existsSync, statSync } from 'node:fs';
-import type { Arguments } from '../../../base/flags/arguments.js';
-import { ToolFlagError } from '../../../base/flags/index.js';
-import type { LogSink } from '../../../base/platform/index.js';
-import { must, shellWord } from '../../../base/stdx/index.js';
+import type { Arguments } from '../../../base/flags/arguments.ts';
+import { ToolFlagError } from '../../../base/flags/index.ts';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { must, shellWord } from '../../../base/stdx/index.ts';
 import {
   backupKeysOf,
   type ClusterFile,
   newClusterFile,
   newToken,
   readClusterFile,
-} from '../../../host/cluster-file/index.js';
-import { REVISION_BUMP_MAX, type RestoreConfig } from '../../../host/config/backup.js';
-import { readServerConfig } from '../../../host/config/server-config.js';
-import { layoutOf } from '../../../host/data-dir/takeover/layout.js';
-import { Server } from '../../../host/embed/server.js';
-import { SYSTEM } from '../../../host/embed/supervision.js';
-import type { Location } from '../../../host/node/backup/location.js';
-import { REVISION_STEP } from '../../../member/backup/index.js';
-import { isRunning } from '../../../member/lifecycle/index.js';
-import { computeMemberId } from '../../../store/membership/index.js';
-import { targetOf } from '../../tool/archive-flags.js';
-import { CommandError } from '../../tool/command-error.js';
-import { StepProgress } from '../../tool/step-progress.js';
-import { readIntactLog } from '../../utl/data-dir/stopped-member.js';
-import { refuseForeignAddress, refuseUsedPorts } from './addresses.js';
-import { bumpAboveBackup, locationOf, refuseGrowingArchive, tryBackup } from './bucket.js';
-import { descendsFrom, Host, hasOrigin } from './host.js';
-import { FOREIGN_CERTIFICATE, Peers } from './peers.js';
-import { startMember } from './start.js';
+} from '../../../host/cluster-file/index.ts';
+import { REVISION_BUMP_MAX, type RestoreConfig } from '../../../host/config/backup.ts';
+import { readServerConfig } from '../../../host/config/server-config.ts';
+import { layoutOf } from '../../../host/data-dir/takeover/layout.ts';
+import { Server } from '../../../host/embed/server.ts';
+import { SYSTEM } from '../../../host/embed/supervision.ts';
+import type { Location } from '../../../host/node/backup/location.ts';
+import { REVISION_STEP } from '../../../member/backup/index.ts';
+import { isRunning } from '../../../member/lifecycle/index.ts';
+import { computeMemberId } from '../../../store/membership/index.ts';
+import { targetOf } from '../../tool/archive-flags.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { StepProgress } from '../../tool/step-progress.ts';
+import { readIntactLog } from '../../utl/data-dir/stopped-member.ts';
+import { refuseForeignAddress, refuseUsedPorts } from './addresses.ts';
+import { bumpAboveBackup, locationOf, refuseGrowingArchive, tryBackup } from './bucket.ts';
+import { descendsFrom, Host, hasOrigin } from './host.ts';
+import { FOREIGN_CERTIFICATE, Peers } from './peers.ts';
+import { startMember } from './start.ts';
 
 const RESTORE_FLAGS = [
   'cluster-file',

@@ -1,12 +1,12 @@
 /** `quoin join` checks that this host can join, and writes its files and the mark. The member then adds itself. */
 import { existsSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
-import type { Arguments } from '../../../base/flags/arguments.js';
-import { ToolFlagError } from '../../../base/flags/index.js';
-import { includesUrl } from '../../../base/stdx/index.js';
-import { type ClusterFile, readClusterFile } from '../../../host/cluster-file/index.js';
-import { SYSTEM } from '../../../host/embed/supervision.js';
-import { publishContent } from '../../../host/node/fs/publish.js';
+import type { Arguments } from '../../../base/flags/arguments.ts';
+import { ToolFlagError } from '../../../base/flags/index.ts';
+import { includesUrl } from '../../../base/stdx/index.ts';
+import { type ClusterFile, readClusterFile } from '../../../host/cluster-file/index.ts';
+import { SYSTEM } from '../../../host/embed/supervision.ts';
+import { publishContent } from '../../../host/node/fs/publish.ts';
 import {
   isRunning,
   isSilent,
@@ -15,14 +15,14 @@ import {
   type PeerResponses,
   type RunningResponse,
   tokenHash,
-} from '../../../member/lifecycle/index.js';
-import type { Member } from '../../../store/membership/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { PEER, parseAddress, refuseUsedPorts, urlOf } from './addresses.js';
-import { tryBackup } from './bucket.js';
-import { Host } from './host.js';
-import { Peers } from './peers.js';
-import { startMember } from './start.js';
+} from '../../../member/lifecycle/index.ts';
+import type { Member } from '../../../store/membership/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { PEER, parseAddress, refuseUsedPorts, urlOf } from './addresses.ts';
+import { tryBackup } from './bucket.ts';
+import { Host } from './host.ts';
+import { Peers } from './peers.ts';
+import { startMember } from './start.ts';
 
 interface Found {
   readonly responses: PeerResponses;

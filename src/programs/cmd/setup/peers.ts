@@ -3,17 +3,17 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { createServer, get } from 'node:https';
 import { text } from 'node:stream/consumers';
-import type { HttpClient } from '../../../base/platform/index.js';
-import { type ClusterFile, type IssuedTls, issueTls } from '../../../host/cluster-file/index.js';
-import { systemClock } from '../../../host/node/clock.js';
+import type { HttpClient } from '../../../base/platform/index.ts';
+import { type ClusterFile, type IssuedTls, issueTls } from '../../../host/cluster-file/index.ts';
+import { systemClock } from '../../../host/node/clock.ts';
 import {
   CancellableWait,
   PeerPoller,
   REPORT_HEADER,
   type RunningResponse,
-} from '../../../member/lifecycle/index.js';
-import { listenAt, PEER } from './addresses.js';
-import type { Host } from './host.js';
+} from '../../../member/lifecycle/index.ts';
+import { listenAt, PEER } from './addresses.ts';
+import type { Host } from './host.ts';
 
 export class Peers implements HttpClient {
   readonly poller = new PeerPoller(this, new CancellableWait(systemClock, { log() {} }));

@@ -2,17 +2,17 @@
  * `quoin init` and `quoin join`, which make this host a member of a cluster that has one secret
  * (docs/decisions/0026-one-secret.md). This file has their flags. Read `init.ts` and `join.ts` next.
  */
-import { Arguments } from '../../../base/flags/arguments.js';
-import { flagLines, parseToolFlags, type ToolFlag, ToolFlagError } from '../../../base/flags/index.js';
-import { printable, withoutPasswords } from '../../../base/stdx/index.js';
-import { ClusterFileError } from '../../../host/cluster-file/index.js';
-import { ConfigError } from '../../../host/config/config-error.js';
-import { CredentialsError } from '../../../host/node/backup/credentials-file.js';
-import { BackupError } from '../../../member/backup/index.js';
-import { TARGET_FLAGS } from '../../tool/archive-flags.js';
-import { CommandError } from '../../tool/command-error.js';
-import { init } from './init.js';
-import { join } from './join.js';
+import { Arguments } from '../../../base/flags/arguments.ts';
+import { flagLines, parseToolFlags, type ToolFlag, ToolFlagError } from '../../../base/flags/index.ts';
+import { printable, withoutPasswords } from '../../../base/stdx/index.ts';
+import { ClusterFileError } from '../../../host/cluster-file/index.ts';
+import { ConfigError } from '../../../host/config/config-error.ts';
+import { CredentialsError } from '../../../host/node/backup/credentials-file.ts';
+import { BackupError } from '../../../member/backup/index.ts';
+import { TARGET_FLAGS } from '../../tool/archive-flags.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { init } from './init.ts';
+import { join } from './join.ts';
 
 const flag = (name: string, kind: ToolFlag['kind'], usage: string): ToolFlag => {
   const empty = kind === 'bool' ? false : kind === 'string' ? '' : kind === 'uint' ? 0 : [];

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
-import { publishContent } from '../../../host/node/fs/publish.js';
-import { CommandError } from '../../tool/command-error.js';
+import { publishContent } from '../../../host/node/fs/publish.ts';
+import { CommandError } from '../../tool/command-error.ts';
 
 export const CONFIG_DIR = '/etc/quoin';
 export const DATA_DIR = '/var/lib/quoin';

@@ -1,14 +1,14 @@
 /** The last step of `init` and `join`. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { shellWord } from '../../../base/stdx/index.js';
-import type { ClusterFile } from '../../../host/cluster-file/index.js';
-import type { PeerResponse } from '../../../member/lifecycle/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { StepProgress } from '../../tool/step-progress.js';
-import { PEER, urlOf } from './addresses.js';
-import { locationOf } from './bucket.js';
-import type { Host } from './host.js';
-import { Peers } from './peers.js';
+import { shellWord } from '../../../base/stdx/index.ts';
+import type { ClusterFile } from '../../../host/cluster-file/index.ts';
+import type { PeerResponse } from '../../../member/lifecycle/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { StepProgress } from '../../tool/step-progress.ts';
+import { PEER, urlOf } from './addresses.ts';
+import { locationOf } from './bucket.ts';
+import type { Host } from './host.ts';
+import { Peers } from './peers.ts';
 
 const POLL_MS = 200;
 /** A member opens its peer port before it loads its data. */

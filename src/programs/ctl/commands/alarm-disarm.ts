@@ -1,6 +1,6 @@
-import { AlarmAction } from '../../../rpc/wire/index.js';
-import { badArguments, type Command } from '../command.js';
-import { alarmView } from '../print/alarm-view.js';
+import { AlarmAction } from '../../../rpc/wire/index.ts';
+import { badArguments, type Command } from '../command.ts';
+import { alarmView } from '../print/alarm-view.ts';
 
 export const alarmDisarm: Command = {
   operands: '',

@@ -1,5 +1,5 @@
-import { badArguments, type Command } from '../command.js';
-import { alarmView } from '../print/alarm-view.js';
+import { badArguments, type Command } from '../command.ts';
+import { alarmView } from '../print/alarm-view.ts';
 
 export const alarmList: Command = {
   operands: '',

@@ -1,4 +1,4 @@
-import { badArguments, type Command } from '../command.js';
+import { badArguments, type Command } from '../command.ts';
 
 export const authDisable: Command = {
   operands: '',

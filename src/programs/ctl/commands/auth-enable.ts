@@ -1,6 +1,6 @@
-import type { RpcClient } from '../../../host/node/client/rpc-client.js';
-import { badArguments, type Command } from '../command.js';
-import { isEtcdError } from '../failures.js';
+import type { RpcClient } from '../../../host/node/client/rpc-client.ts';
+import { badArguments, type Command } from '../command.ts';
+import { isEtcdError } from '../failures.ts';
 
 const ROOT = 'root';
 

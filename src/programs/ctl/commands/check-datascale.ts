@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { CommandError } from '../../tool/command-error.js';
-import { checkPrefixEmpty, cleanUp, type LoadName, loadName } from '../check-load.js';
-import { type Call, type Command, option, refuseSurplus } from '../command.js';
-import { openProbe } from '../doctor/open-probe.js';
-import type { Probe } from '../doctor/probe.js';
-import { runLoad } from '../load.js';
+import { CommandError } from '../../tool/command-error.ts';
+import { checkPrefixEmpty, cleanUp, type LoadName, loadName } from '../check-load.ts';
+import { type Call, type Command, option, refuseSurplus } from '../command.ts';
+import { openProbe } from '../doctor/open-probe.ts';
+import type { Probe } from '../doctor/probe.ts';
+import { runLoad } from '../load.ts';
 
 const KEY_BYTES = 512;
 const VALUE_BYTES = 512;

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { CommandError } from '../../tool/command-error.js';
-import { checkPrefixEmpty, cleanUp, type LoadName, loadName } from '../check-load.js';
-import { type Call, type Command, option, refuseSurplus } from '../command.js';
-import { type LoadResult, runLoad, standardDeviation } from '../load.js';
+import { CommandError } from '../../tool/command-error.ts';
+import { checkPrefixEmpty, cleanUp, type LoadName, loadName } from '../check-load.ts';
+import { type Call, type Command, option, refuseSurplus } from '../command.ts';
+import { type LoadResult, runLoad, standardDeviation } from '../load.ts';
 
 const SECONDS = 60;
 const KEY_BYTES = 256;

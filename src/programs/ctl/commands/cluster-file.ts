@@ -1,6 +1,6 @@
-import { clusterFileText } from '../../../host/cluster-file/index.js';
-import { clusterFileOf } from '../../tool/cluster-file-flag.js';
-import { badArguments, type Command, refuseSurplus } from '../command.js';
+import { clusterFileText } from '../../../host/cluster-file/index.ts';
+import { clusterFileOf } from '../../tool/cluster-file-flag.ts';
+import { badArguments, type Command, refuseSurplus } from '../command.ts';
 
 export const clusterFile: Command = {
   operands: '',

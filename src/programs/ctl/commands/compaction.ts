@@ -1,5 +1,5 @@
-import { badArguments, type Command, option } from '../command.js';
-import { orRefuse, parseInt64 } from '../numbers.js';
+import { badArguments, type Command, option } from '../command.ts';
+import { orRefuse, parseInt64 } from '../numbers.ts';
 
 export const compaction: Command = {
   operands: '<revision>',

@@ -1,7 +1,7 @@
-import { completionScript, SHELLS } from '../../tool/completion.js';
-import { badArguments, type Command, option } from '../command.js';
-import type { Listed } from '../find-command.js';
-import { GLOBAL_FLAGS } from '../global-flags.js';
+import { completionScript, SHELLS } from '../../tool/completion.ts';
+import { badArguments, type Command, option } from '../command.ts';
+import type { Listed } from '../find-command.ts';
+import { GLOBAL_FLAGS } from '../global-flags.ts';
 
 export const completionOf = (catalog: readonly Listed[]): Command => ({
   operands: `<${SHELLS.join('|')}>`,
@@ -16,7 +16,7 @@ export const completionOf = (catalog: readonly Listed[]): Command => ({
   ],
   async run(call) {
     if (call.args.length === 0 && call.text('line') !== '') {
-      const { completeLine } = await import('../complete-line.js');
+      const { completeLine } = await import('../complete-line.ts');
       for (const word of await completeLine(call.text('line'), catalog, call.terminal)) call.say(word);
       return;
     }

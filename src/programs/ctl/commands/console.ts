@@ -1,18 +1,18 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
-import { Console, consoleHandler, offeredLine, type Source } from '../../../admin/console/index.js';
-import { respondingAt } from '../../../admin/doctor/index.js';
-import type { LogSink } from '../../../base/platform/index.js';
-import { printable } from '../../../base/stdx/index.js';
-import { readPage } from '../../../host/node/http/asset-folder.js';
-import { createHttpServer } from '../../../host/node/http/http-server.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
-import { certificateUserOf, checkAtStart, standingOf } from '../console/login.js';
-import { Observer } from '../console/observer.js';
-import { openProbe } from '../doctor/open-probe.js';
-import { userOf } from '../inspection.js';
+import { Console, consoleHandler, offeredLine, type Source } from '../../../admin/console/index.ts';
+import { respondingAt } from '../../../admin/doctor/index.ts';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { printable } from '../../../base/stdx/index.ts';
+import { readPage } from '../../../host/node/http/asset-folder.ts';
+import { createHttpServer } from '../../../host/node/http/http-server.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Call, type Command, option } from '../command.ts';
+import { certificateUserOf, checkAtStart, standingOf } from '../console/login.ts';
+import { Observer } from '../console/observer.ts';
+import { openProbe } from '../doctor/open-probe.ts';
+import { userOf } from '../inspection.ts';
 
 const PORT_MAX = 65_535;
 /** A member that takes longer to report its status is shown as silent. */

@@ -1,9 +1,9 @@
-import { CommandError } from '../../tool/command-error.js';
-import { withElapsedTime } from '../../tool/step-progress.js';
-import { type Command, option, refuseSurplus } from '../command.js';
-import { isEtcdError, messageOf } from '../failures.js';
-import { ENDPOINTS_ADVICE } from '../surplus-words.js';
-import { givenFlags, runUtility } from '../utility.js';
+import { CommandError } from '../../tool/command-error.ts';
+import { withElapsedTime } from '../../tool/step-progress.ts';
+import { type Command, option, refuseSurplus } from '../command.ts';
+import { isEtcdError, messageOf } from '../failures.ts';
+import { ENDPOINTS_ADVICE } from '../surplus-words.ts';
+import { givenFlags, runUtility } from '../utility.ts';
 
 export const defrag: Command = {
   operands: '[URL...]',

@@ -1,9 +1,9 @@
-import type { Arguments } from '../../../base/flags/arguments.js';
-import type { DeleteRangeRequest } from '../../../rpc/wire/index.js';
-import { badArguments, type Call, type Command, option, refuseOrWarn } from '../command.js';
-import { ALL_KEYS_ADVICE, allKeysFlag, checkOneRange, isAllKeys, keyRange } from '../key-range.js';
-import { deleteView } from '../print/kv-views.js';
-import { shownBytes } from '../print/shown-bytes.js';
+import type { Arguments } from '../../../base/flags/arguments.ts';
+import type { DeleteRangeRequest } from '../../../rpc/wire/index.ts';
+import { badArguments, type Call, type Command, option, refuseOrWarn } from '../command.ts';
+import { ALL_KEYS_ADVICE, allKeysFlag, checkOneRange, isAllKeys, keyRange } from '../key-range.ts';
+import { deleteView } from '../print/kv-views.ts';
+import { shownBytes } from '../print/shown-bytes.ts';
 
 export const DEL_FLAGS = [
   option('prefix', 'bool', false, 'Delete all keys with this prefix'),

@@ -1,9 +1,9 @@
-import { diagnose } from '../../../admin/doctor/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { type Command, option, refuseSurplus } from '../command.js';
-import { gather } from '../doctor/gather.js';
-import { openProbe } from '../doctor/open-probe.js';
-import { gapsOf, reportView } from '../doctor/report.js';
+import { diagnose } from '../../../admin/doctor/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { type Command, option, refuseSurplus } from '../command.ts';
+import { gather } from '../doctor/gather.ts';
+import { openProbe } from '../doctor/open-probe.ts';
+import { gapsOf, reportView } from '../doctor/report.ts';
 
 const FOUND_WARNINGS = 1;
 const FOUND_ERRORS = 2;

@@ -1,6 +1,6 @@
-import { DowngradeAction } from '../../../rpc/wire/index.js';
-import type { Command } from '../command.js';
-import { askDowngrade } from '../downgrade.js';
+import { DowngradeAction } from '../../../rpc/wire/index.ts';
+import type { Command } from '../command.ts';
+import { askDowngrade } from '../downgrade.ts';
 
 export const downgradeValidate: Command = {
   operands: '<version>',

@@ -1,9 +1,9 @@
-import { UsageSum } from '../../../admin/inspect/index.js';
-import { bytesText } from '../../../base/platform/index.js';
-import { Child } from '../../../rpc/wire/index.js';
-import { arrayJson, messageJson, objectJson } from '../../tool/json.js';
-import { rawBytes } from '../../tool/raw-text.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
+import { UsageSum } from '../../../admin/inspect/index.ts';
+import { bytesText } from '../../../base/platform/index.ts';
+import { Child } from '../../../rpc/wire/index.ts';
+import { arrayJson, messageJson, objectJson } from '../../tool/json.ts';
+import { rawBytes } from '../../tool/raw-text.ts';
+import { badArguments, type Call, type Command, option } from '../command.ts';
 import {
   CONSISTENCY_FLAG,
   noteIfRestricted,
@@ -12,8 +12,8 @@ import {
   SEPARATOR_FLAG,
   separatorOf,
   shown,
-} from '../inspection.js';
-import { type Column, tableLines } from '../top/layout.js';
+} from '../inspection.ts';
+import { type Column, tableLines } from '../top/layout.ts';
 
 export const du: Command = {
   operands: '[prefix]',

@@ -1,9 +1,9 @@
-import type { Client } from '../../../clients/client/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
-import { isEtcdError } from '../failures.js';
-import { acquiring, checkName, holdUntil } from '../lock/holder.js';
-import { showKey } from '../show-key.js';
+import type { Client } from '../../../clients/client/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Call, type Command, option } from '../command.ts';
+import { isEtcdError } from '../failures.ts';
+import { acquiring, checkName, holdUntil } from '../lock/holder.ts';
+import { showKey } from '../show-key.ts';
 
 const TTL_SECONDS = 60;
 

@@ -1,14 +1,14 @@
-import { goDuration } from '../../../base/platform/index.js';
-import type { EtcdError } from '../../../clients/client/index.js';
-import type { RpcClient } from '../../../host/node/client/rpc-client.js';
-import { AlarmType } from '../../../rpc/wire/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { goQuoted } from '../../tool/go-text.js';
-import { arrayJson, jsonText, objectJson } from '../../tool/json.js';
-import { type Call, type Command, option, refuseSurplus } from '../command.js';
-import { isEtcdError, messageOf } from '../failures.js';
-import { field } from '../print/fields.js';
-import { ENDPOINTS_ADVICE } from '../surplus-words.js';
+import { goDuration } from '../../../base/platform/index.ts';
+import type { EtcdError } from '../../../clients/client/index.ts';
+import type { RpcClient } from '../../../host/node/client/rpc-client.ts';
+import { AlarmType } from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { goQuoted } from '../../tool/go-text.ts';
+import { arrayJson, jsonText, objectJson } from '../../tool/json.ts';
+import { type Call, type Command, option, refuseSurplus } from '../command.ts';
+import { isEtcdError, messageOf } from '../failures.ts';
+import { field } from '../print/fields.ts';
+import { ENDPOINTS_ADVICE } from '../surplus-words.ts';
 
 interface Health {
   readonly endpoint: string;

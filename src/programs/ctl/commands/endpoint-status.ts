@@ -1,13 +1,13 @@
-import { bytesText } from '../../../base/platform/index.js';
-import { StatusResponse } from '../../../rpc/wire/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { goQuoted } from '../../tool/go-text.js';
-import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.js';
-import type { Output } from '../../tool/output.js';
-import { type Command, option, refuseSurplus } from '../command.js';
-import { isEtcdError, messageOf } from '../failures.js';
-import { field, headerFields } from '../print/fields.js';
-import { ENDPOINTS_ADVICE } from '../surplus-words.js';
+import { bytesText } from '../../../base/platform/index.ts';
+import { StatusResponse } from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { goQuoted } from '../../tool/go-text.ts';
+import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.ts';
+import type { Output } from '../../tool/output.ts';
+import { type Command, option, refuseSurplus } from '../command.ts';
+import { isEtcdError, messageOf } from '../failures.ts';
+import { field, headerFields } from '../print/fields.ts';
+import { ENDPOINTS_ADVICE } from '../surplus-words.ts';
 
 const HEADERS = [
   'ENDPOINT',

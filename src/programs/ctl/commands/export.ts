@@ -1,18 +1,18 @@
 import { once } from 'node:events';
-import { FILE_FORMATS, KeyFileWriter } from '../../../admin/key-file/index.js';
+import { FILE_FORMATS, KeyFileWriter } from '../../../admin/key-file/index.ts';
 import {
   FIRST_PAGE_KEYS,
   fileEntryOf,
   readPage,
   type Scan,
   TOOL_PAGE,
-} from '../../../admin/transfer/index.js';
-import { EMPTY_BYTES, spanOfPrefix } from '../../../base/stdx/index.js';
-import { hasReason } from '../../../clients/client/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { rawBytes } from '../../tool/raw-text.js';
-import { badArguments, type Command, option } from '../command.js';
-import { CONSISTENCY_FLAG, noteIfRestricted, userOf } from '../inspection.js';
+} from '../../../admin/transfer/index.ts';
+import { EMPTY_BYTES, spanOfPrefix } from '../../../base/stdx/index.ts';
+import { hasReason } from '../../../clients/client/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { rawBytes } from '../../tool/raw-text.ts';
+import { badArguments, type Command, option } from '../command.ts';
+import { CONSISTENCY_FLAG, noteIfRestricted, userOf } from '../inspection.ts';
 
 export const exportCommand: Command = {
   operands: '[prefix]',

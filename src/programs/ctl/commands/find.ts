@@ -1,9 +1,9 @@
-import { SearchHit } from '../../../rpc/wire/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { messageJson } from '../../tool/json.js';
-import { rawBytes } from '../../tool/raw-text.js';
-import { badArguments, type Command, option } from '../command.js';
-import { CONSISTENCY_FLAG, noteIfRestricted, openInspector, readOptions, shown } from '../inspection.js';
+import { SearchHit } from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { messageJson } from '../../tool/json.ts';
+import { rawBytes } from '../../tool/raw-text.ts';
+import { badArguments, type Command, option } from '../command.ts';
+import { CONSISTENCY_FLAG, noteIfRestricted, openInspector, readOptions, shown } from '../inspection.ts';
 
 const PATTERN_BYTES_MAX = 256;
 

@@ -1,17 +1,17 @@
-import type { Arguments } from '../../../base/flags/arguments.js';
-import type { RpcClient } from '../../../host/node/client/rpc-client.js';
-import { systemClock } from '../../../host/node/clock.js';
+import type { Arguments } from '../../../base/flags/arguments.ts';
+import type { RpcClient } from '../../../host/node/client/rpc-client.ts';
+import { systemClock } from '../../../host/node/clock.ts';
 import {
   type KeyValue,
   type RangeRequest,
   RangeResponse,
   SortOrder,
   SortTarget,
-} from '../../../rpc/wire/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Call, type Command, option, refuseSurplus } from '../command.js';
-import { checkOneRange, keyRange } from '../key-range.js';
-import { rangeView } from '../print/kv-views.js';
+} from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Call, type Command, option, refuseSurplus } from '../command.ts';
+import { checkOneRange, keyRange } from '../key-range.ts';
+import { rangeView } from '../print/kv-views.ts';
 
 const UNSUPPORTED = 4;
 /** Node.js keeps all output that a pipe has not taken yet, so a long list is printed in pieces. */

@@ -1,19 +1,19 @@
 /** `history`: the changes of keys. The store has the recent ones, and the archive adds older ones, times and users. */
 
-import { type KeyChange, type KeyRange, storedHistory, UndoError } from '../../../admin/undo/index.js';
-import { timeText } from '../../../base/platform/index.js';
-import type { Rpcs } from '../../../clients/client/index.js';
-import { systemClock } from '../../../host/node/clock.js';
-import { type ArchivedChange, archivedHistory, choose, pointText } from '../../../member/backup/index.js';
-import { ARCHIVE_FLAGS, archiveUrlOf, timeOf, withArchive } from '../../tool/archive-flags.js';
-import { CommandError } from '../../tool/command-error.js';
-import { StepProgress } from '../../tool/step-progress.js';
-import { clusterTimelines } from '../cluster-archive.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
-import { isEtcdError } from '../failures.js';
-import { checkOneRange, keyRange } from '../key-range.js';
-import { shownBytes } from '../print/shown-bytes.js';
-import type { View } from '../print/view.js';
+import { type KeyChange, type KeyRange, storedHistory, UndoError } from '../../../admin/undo/index.ts';
+import { timeText } from '../../../base/platform/index.ts';
+import type { Rpcs } from '../../../clients/client/index.ts';
+import { systemClock } from '../../../host/node/clock.ts';
+import { type ArchivedChange, archivedHistory, choose, pointText } from '../../../member/backup/index.ts';
+import { ARCHIVE_FLAGS, archiveUrlOf, timeOf, withArchive } from '../../tool/archive-flags.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { StepProgress } from '../../tool/step-progress.ts';
+import { clusterTimelines } from '../cluster-archive.ts';
+import { badArguments, type Call, type Command, option } from '../command.ts';
+import { isEtcdError } from '../failures.ts';
+import { checkOneRange, keyRange } from '../key-range.ts';
+import { shownBytes } from '../print/shown-bytes.ts';
+import type { View } from '../print/view.ts';
 
 const VALUE_BYTES_SHOWN = 80;
 
@@ -82,7 +82,7 @@ async function withArchived(
   stored: readonly KeyChange[],
   since: number,
 ): Promise<Change[]> {
-  const { withWorkspace } = await import('../../../host/node/backup/workspace.js');
+  const { withWorkspace } = await import('../../../host/node/backup/workspace.ts');
   const progress = new StepProgress();
   return withArchive(call, call.terminal.environment, async (archive) => {
     const readAt = Date.now();

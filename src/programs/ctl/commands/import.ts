@@ -9,7 +9,7 @@ import {
   sendInParts,
   sharedPrefixOf,
   streamKeyFile,
-} from '../../../admin/key-file/index.js';
+} from '../../../admin/key-file/index.ts';
 import {
   type Compared,
   compareEntries,
@@ -18,15 +18,15 @@ import {
   type KeyEntry,
   putEntries,
   type WriteClient,
-} from '../../../admin/transfer/index.js';
-import { decodeLossless, encodeLossless } from '../../../base/stdx/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { fileProblem } from '../../tool/file-problem.js';
-import { mayHaveBeenWritten, splitNote } from '../batch-reports.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
-import { EntrySpool } from '../entry-spool.js';
-import { isEtcdError, messageOf } from '../failures.js';
-import { shownBytes, shownChange } from '../print/shown-bytes.js';
+} from '../../../admin/transfer/index.ts';
+import { decodeLossless, encodeLossless } from '../../../base/stdx/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { fileProblem } from '../../tool/file-problem.ts';
+import { mayHaveBeenWritten, splitNote } from '../batch-reports.ts';
+import { badArguments, type Call, type Command, option } from '../command.ts';
+import { EntrySpool } from '../entry-spool.ts';
+import { isEtcdError, messageOf } from '../failures.ts';
+import { shownBytes, shownChange } from '../print/shown-bytes.ts';
 
 /** Without `--dry-run`, the preview lists only this many keys. */
 const PREVIEW_KEYS = 50;

@@ -1,8 +1,8 @@
-import { badArguments, type Command } from '../command.js';
-import { orFail } from '../failures.js';
-import { leaseHex, orRefuse, parseInt64 } from '../numbers.js';
-import { field, headerFields } from '../print/fields.js';
-import { headerView, leaseJson } from '../print/lease-views.js';
+import { badArguments, type Command } from '../command.ts';
+import { orFail } from '../failures.ts';
+import { leaseHex, orRefuse, parseInt64 } from '../numbers.ts';
+import { field, headerFields } from '../print/fields.ts';
+import { headerView, leaseJson } from '../print/lease-views.ts';
 
 export const leaseGrant: Command = {
   operands: '<seconds>',

@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import type { RpcClient } from '../../../host/node/client/rpc-client.js';
-import type { LeaseKeepAliveResponse } from '../../../rpc/wire/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
-import { orFail } from '../failures.js';
-import { leaseHex, parseLeaseId } from '../numbers.js';
-import { field, headerFields } from '../print/fields.js';
-import { headerView, leaseJson } from '../print/lease-views.js';
+import type { RpcClient } from '../../../host/node/client/rpc-client.ts';
+import type { LeaseKeepAliveResponse } from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Call, type Command, option } from '../command.ts';
+import { orFail } from '../failures.ts';
+import { leaseHex, parseLeaseId } from '../numbers.ts';
+import { field, headerFields } from '../print/fields.ts';
+import { headerView, leaseJson } from '../print/lease-views.ts';
 
 const EXIT_LOST = 2;
 const NOT_FOUND = 'etcdserver: requested lease not found';

@@ -1,9 +1,9 @@
-import { arrayJson, objectJson } from '../../tool/json.js';
-import { type Command, refuseSurplus } from '../command.js';
-import { orFail } from '../failures.js';
-import { leaseHex } from '../numbers.js';
-import { field, headerFields } from '../print/fields.js';
-import { headerView, leaseJson } from '../print/lease-views.js';
+import { arrayJson, objectJson } from '../../tool/json.ts';
+import { type Command, refuseSurplus } from '../command.ts';
+import { orFail } from '../failures.ts';
+import { leaseHex } from '../numbers.ts';
+import { field, headerFields } from '../print/fields.ts';
+import { headerView, leaseJson } from '../print/lease-views.ts';
 
 export const leaseList: Command = {
   operands: '',

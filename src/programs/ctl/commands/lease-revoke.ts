@@ -1,9 +1,9 @@
-import { LeaseRevokeResponse } from '../../../rpc/wire/index.js';
-import { messageJson } from '../../tool/json.js';
-import { badArguments, type Command } from '../command.js';
-import { orFail } from '../failures.js';
-import { leaseHex, parseLeaseId } from '../numbers.js';
-import { headerFields } from '../print/fields.js';
+import { LeaseRevokeResponse } from '../../../rpc/wire/index.ts';
+import { messageJson } from '../../tool/json.ts';
+import { badArguments, type Command } from '../command.ts';
+import { orFail } from '../failures.ts';
+import { leaseHex, parseLeaseId } from '../numbers.ts';
+import { headerFields } from '../print/fields.ts';
 
 export const leaseRevoke: Command = {
   operands: '<lease>',

@@ -1,13 +1,13 @@
-import { compareBytes } from '../../../base/stdx/index.js';
-import type { LeaseTimeToLiveResponse } from '../../../rpc/wire/index.js';
-import { goQuoted } from '../../tool/go-text.js';
-import { arrayJson, bytesJson } from '../../tool/json.js';
-import type { Output } from '../../tool/output.js';
-import { badArguments, type Command, option } from '../command.js';
-import { orFail } from '../failures.js';
-import { leaseHex, parseLeaseId } from '../numbers.js';
-import { field, headerFields } from '../print/fields.js';
-import { headerView, leaseJson } from '../print/lease-views.js';
+import { compareBytes } from '../../../base/stdx/index.ts';
+import type { LeaseTimeToLiveResponse } from '../../../rpc/wire/index.ts';
+import { goQuoted } from '../../tool/go-text.ts';
+import { arrayJson, bytesJson } from '../../tool/json.ts';
+import type { Output } from '../../tool/output.ts';
+import { badArguments, type Command, option } from '../command.ts';
+import { orFail } from '../failures.ts';
+import { leaseHex, parseLeaseId } from '../numbers.ts';
+import { field, headerFields } from '../print/fields.ts';
+import { headerView, leaseJson } from '../print/lease-views.ts';
 
 export const leaseTimeToLive: Command = {
   operands: '<lease>',

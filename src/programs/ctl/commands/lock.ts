@@ -1,11 +1,11 @@
-import { goDuration } from '../../../base/platform/index.js';
-import type { Client, Lock } from '../../../clients/client/index.js';
-import { systemClock } from '../../../host/node/clock.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
-import { isEtcdError } from '../failures.js';
-import { acquiring, checkName, holdUntil, runHolding } from '../lock/holder.js';
-import { showKey } from '../show-key.js';
+import { goDuration } from '../../../base/platform/index.ts';
+import type { Client, Lock } from '../../../clients/client/index.ts';
+import { systemClock } from '../../../host/node/clock.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Call, type Command, option } from '../command.ts';
+import { isEtcdError } from '../failures.ts';
+import { acquiring, checkName, holdUntil, runHolding } from '../lock/holder.ts';
+import { showKey } from '../show-key.ts';
 
 /** `EX_TEMPFAIL` of sysexits.h, which no other failure of quoinctl has. */
 const EXIT_LOCK_HELD = 75;

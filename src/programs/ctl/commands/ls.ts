@@ -1,7 +1,7 @@
-import { Child } from '../../../rpc/wire/index.js';
-import { messageJson } from '../../tool/json.js';
-import { rawBytes } from '../../tool/raw-text.js';
-import { badArguments, type Command, option } from '../command.js';
+import { Child } from '../../../rpc/wire/index.ts';
+import { messageJson } from '../../tool/json.ts';
+import { rawBytes } from '../../tool/raw-text.ts';
+import { badArguments, type Command, option } from '../command.ts';
 import {
   CONSISTENCY_FLAG,
   noteIfRestricted,
@@ -10,7 +10,7 @@ import {
   SEPARATOR_FLAG,
   separatorOf,
   shown,
-} from '../inspection.js';
+} from '../inspection.ts';
 
 const COUNT_WIDTH = 9;
 

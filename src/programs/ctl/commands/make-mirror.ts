@@ -1,7 +1,7 @@
-import { connectRpc } from '../../../host/node/client/rpc-client.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
-import { checkUsable, listedEndpoints, tlsOf, userOf } from '../connection.js';
-import { Mirror, type MirrorOptions } from '../mirror.js';
+import { connectRpc } from '../../../host/node/client/rpc-client.ts';
+import { badArguments, type Call, type Command, option } from '../command.ts';
+import { checkUsable, listedEndpoints, tlsOf, userOf } from '../connection.ts';
+import { Mirror, type MirrorOptions } from '../mirror.ts';
 
 /** A ping waits behind the request that is being sent, and the largest takes this long at 400 kbit/s. */
 const PING_TIMEOUT_MS = 30_000;

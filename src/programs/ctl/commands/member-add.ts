@@ -1,8 +1,8 @@
-import { hasCredentials } from '../../../base/stdx/index.js';
-import { MemberAddResponse } from '../../../rpc/wire/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Command, option } from '../command.js';
-import { idInSentence, membersView } from '../print/member-views.js';
+import { hasCredentials } from '../../../base/stdx/index.ts';
+import { MemberAddResponse } from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Command, option } from '../command.ts';
+import { idInSentence, membersView } from '../print/member-views.ts';
 
 export const memberAdd: Command = {
   operands: '<name>',

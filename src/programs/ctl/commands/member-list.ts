@@ -1,7 +1,7 @@
-import { type Member, MemberListResponse } from '../../../rpc/wire/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { type Command, option, refuseSurplus } from '../command.js';
-import { memberFields, membersView } from '../print/member-views.js';
+import { type Member, MemberListResponse } from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { type Command, option, refuseSurplus } from '../command.ts';
+import { memberFields, membersView } from '../print/member-views.ts';
 
 const HEADERS = ['ID', 'STATUS', 'NAME', 'PEER ADDRS', 'CLIENT ADDRS', 'IS LEARNER'];
 

@@ -1,7 +1,7 @@
-import { MemberPromoteResponse } from '../../../rpc/wire/index.js';
-import { badArguments, type Command } from '../command.js';
-import { parseMemberId } from '../numbers.js';
-import { idInSentence, membersView } from '../print/member-views.js';
+import { MemberPromoteResponse } from '../../../rpc/wire/index.ts';
+import { badArguments, type Command } from '../command.ts';
+import { parseMemberId } from '../numbers.ts';
+import { idInSentence, membersView } from '../print/member-views.ts';
 
 export const memberPromote: Command = {
   operands: '<member>',

@@ -1,8 +1,8 @@
-import { MemberUpdateResponse } from '../../../rpc/wire/index.js';
-import { badArguments, type Command, option } from '../command.js';
-import { parseMemberId } from '../numbers.js';
-import { idInSentence, membersView } from '../print/member-views.js';
-import { checkedUrls } from './member-add.js';
+import { MemberUpdateResponse } from '../../../rpc/wire/index.ts';
+import { badArguments, type Command, option } from '../command.ts';
+import { parseMemberId } from '../numbers.ts';
+import { idInSentence, membersView } from '../print/member-views.ts';
+import { checkedUrls } from './member-add.ts';
 
 export const memberUpdate: Command = {
   operands: '<member>',

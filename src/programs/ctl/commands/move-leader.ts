@@ -1,7 +1,7 @@
-import { MoveLeaderResponse } from '../../../rpc/wire/index.js';
-import { badArguments, type Command } from '../command.js';
-import { orRefuse, parseUint64 } from '../numbers.js';
-import { messageFormats } from '../print/view.js';
+import { MoveLeaderResponse } from '../../../rpc/wire/index.ts';
+import { badArguments, type Command } from '../command.ts';
+import { orRefuse, parseUint64 } from '../numbers.ts';
+import { messageFormats } from '../print/view.ts';
 
 export const moveLeader: Command = {
   operands: '<member>',

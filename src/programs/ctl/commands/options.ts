@@ -1,5 +1,5 @@
-import { type Command, refuseSurplus } from '../command.js';
-import { globalHelp } from '../help.js';
+import { type Command, refuseSurplus } from '../command.ts';
+import { globalHelp } from '../help.ts';
 
 export const options: Command = {
   operands: '',

@@ -1,9 +1,9 @@
-import { checkPreflightFormat, concludePreflight } from '../../tool/preflight-report.js';
-import { badArguments, type Command, option } from '../command.js';
-import { gather } from '../doctor/gather.js';
-import { openProbe } from '../doctor/open-probe.js';
-import { assess } from '../preflight/assess.js';
-import { givenFlags, runUtility } from '../utility.js';
+import { checkPreflightFormat, concludePreflight } from '../../tool/preflight-report.ts';
+import { badArguments, type Command, option } from '../command.ts';
+import { gather } from '../doctor/gather.ts';
+import { openProbe } from '../doctor/open-probe.ts';
+import { assess } from '../preflight/assess.ts';
+import { givenFlags, runUtility } from '../utility.ts';
 
 export const preflight: Command = {
   operands: '',

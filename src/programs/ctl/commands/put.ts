@@ -1,9 +1,9 @@
-import type { Arguments } from '../../../base/flags/arguments.js';
-import type { PutRequest } from '../../../rpc/wire/index.js';
-import { rawBytes } from '../../tool/raw-text.js';
-import { badArguments, type Command, option, refuseSurplus } from '../command.js';
-import { parseLeaseId } from '../numbers.js';
-import { putView } from '../print/kv-views.js';
+import type { Arguments } from '../../../base/flags/arguments.ts';
+import type { PutRequest } from '../../../rpc/wire/index.ts';
+import { rawBytes } from '../../tool/raw-text.ts';
+import { badArguments, type Command, option, refuseSurplus } from '../command.ts';
+import { parseLeaseId } from '../numbers.ts';
+import { putView } from '../print/kv-views.ts';
 
 const NEEDS_VALUE = 'put command needs 1 argument and input from stdin or 2 arguments';
 

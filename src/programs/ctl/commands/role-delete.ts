@@ -1,6 +1,6 @@
-import { AuthRoleDeleteResponse } from '../../../rpc/wire/index.js';
-import { badArguments, type Command } from '../command.js';
-import { doneView } from '../print/done-view.js';
+import { AuthRoleDeleteResponse } from '../../../rpc/wire/index.ts';
+import { badArguments, type Command } from '../command.ts';
+import { doneView } from '../print/done-view.ts';
 
 export const roleDelete: Command = {
   operands: '<role>',

@@ -1,5 +1,5 @@
-import { badArguments, type Command } from '../command.js';
-import { roleView } from '../print/role-view.js';
+import { badArguments, type Command } from '../command.ts';
+import { roleView } from '../print/role-view.ts';
 
 export const roleGet: Command = {
   operands: '<role>',

@@ -1,8 +1,8 @@
-import { AuthRoleGrantPermissionResponse, PermissionType } from '../../../rpc/wire/index.js';
-import { badArguments, type Command, refuseOrWarn, refuseSurplus } from '../command.js';
-import { ALL_KEYS_ADVICE, allKeysFlag, isAllKeys } from '../key-range.js';
-import { permissionRange, RANGE_FLAGS, withoutIgnoredEnd } from '../permission-range.js';
-import { doneView } from '../print/done-view.js';
+import { AuthRoleGrantPermissionResponse, PermissionType } from '../../../rpc/wire/index.ts';
+import { badArguments, type Command, refuseOrWarn, refuseSurplus } from '../command.ts';
+import { ALL_KEYS_ADVICE, allKeysFlag, isAllKeys } from '../key-range.ts';
+import { permissionRange, RANGE_FLAGS, withoutIgnoredEnd } from '../permission-range.ts';
+import { doneView } from '../print/done-view.ts';
 
 export const roleGrantPermission: Command = {
   operands: '<role> <read|write|readwrite> <key> [range_end]',

@@ -1,8 +1,8 @@
-import { AuthRoleListResponse } from '../../../rpc/wire/index.js';
-import { goQuoted } from '../../tool/go-text.js';
-import { badArguments, type Command } from '../command.js';
-import { field, headerFields } from '../print/fields.js';
-import { messageFormats } from '../print/view.js';
+import { AuthRoleListResponse } from '../../../rpc/wire/index.ts';
+import { goQuoted } from '../../tool/go-text.ts';
+import { badArguments, type Command } from '../command.ts';
+import { field, headerFields } from '../print/fields.ts';
+import { messageFormats } from '../print/view.ts';
 
 export const roleList: Command = {
   operands: '',

@@ -1,9 +1,9 @@
-import { hasReason } from '../../../clients/client/index.js';
-import { AuthRoleRevokePermissionResponse } from '../../../rpc/wire/index.js';
-import { badArguments, type Command, refuseSurplus } from '../command.js';
-import { permissionRange, RANGE_FLAGS, withoutIgnoredEnd } from '../permission-range.js';
-import { doneView } from '../print/done-view.js';
-import { isOpen } from '../print/role-view.js';
+import { hasReason } from '../../../clients/client/index.ts';
+import { AuthRoleRevokePermissionResponse } from '../../../rpc/wire/index.ts';
+import { badArguments, type Command, refuseSurplus } from '../command.ts';
+import { permissionRange, RANGE_FLAGS, withoutIgnoredEnd } from '../permission-range.ts';
+import { doneView } from '../print/done-view.ts';
+import { isOpen } from '../print/role-view.ts';
 
 export const roleRevokePermission: Command = {
   operands: '<role> <key> [range_end]',

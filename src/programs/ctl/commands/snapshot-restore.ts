@@ -1,5 +1,5 @@
-import { badArguments, type Command, option } from '../command.js';
-import { givenFlags, runUtility } from '../utility.js';
+import { badArguments, type Command, option } from '../command.ts';
+import { givenFlags, runUtility } from '../utility.ts';
 
 const RESTORE_FLAGS = [
   option('data-dir', 'string', '', 'Path of the data directory to create'),

@@ -1,14 +1,14 @@
 import { open, rm } from 'node:fs/promises';
-import { bytesText, type Progress } from '../../../base/platform/index.js';
-import { Status } from '../../../base/stdx/index.js';
-import type { CallOptions } from '../../../clients/client/index.js';
-import type { RpcClient } from '../../../host/node/client/rpc-client.js';
-import { publishAsync } from '../../../host/node/fs/publish.js';
-import { CONSISTENCY_METADATA } from '../../../rpc/wire/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { fileProblem } from '../../tool/file-problem.js';
-import { badArguments, type Command, option } from '../command.js';
-import { isEtcdError, orFail } from '../failures.js';
+import { bytesText, type Progress } from '../../../base/platform/index.ts';
+import { Status } from '../../../base/stdx/index.ts';
+import type { CallOptions } from '../../../clients/client/index.ts';
+import type { RpcClient } from '../../../host/node/client/rpc-client.ts';
+import { publishAsync } from '../../../host/node/fs/publish.ts';
+import { CONSISTENCY_METADATA } from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { fileProblem } from '../../tool/file-problem.ts';
+import { badArguments, type Command, option } from '../command.ts';
+import { isEtcdError, orFail } from '../failures.ts';
 
 const FAILED = 5;
 /** A database consists of whole pages, which are multiples of this size. A SHA-256 follows it. */

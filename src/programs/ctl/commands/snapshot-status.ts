@@ -1,5 +1,5 @@
-import { badArguments, type Command } from '../command.js';
-import { runUtility } from '../utility.js';
+import { badArguments, type Command } from '../command.ts';
+import { runUtility } from '../utility.ts';
 
 export const snapshotStatus: Command = {
   operands: '<file>',

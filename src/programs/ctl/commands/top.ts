@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ReadStream, WriteStream } from 'node:tty';
-import type { RpcClient } from '../../../host/node/client/rpc-client.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
-import { openProbe } from '../doctor/open-probe.js';
-import { openInspector } from '../inspection.js';
-import { averaged, type Busy, BusyPrefixes } from '../top/busy-prefixes.js';
-import { fit } from '../top/layout.js';
-import { ratesBetween } from '../top/rates.js';
-import { type Sample, Sampler } from '../top/sample.js';
-import { Screen } from '../top/screen.js';
-import { type Frame, frameJson, frameLines } from '../top/view.js';
+import type { RpcClient } from '../../../host/node/client/rpc-client.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Call, type Command, option } from '../command.ts';
+import { openProbe } from '../doctor/open-probe.ts';
+import { openInspector } from '../inspection.ts';
+import { averaged, type Busy, BusyPrefixes } from '../top/busy-prefixes.ts';
+import { fit } from '../top/layout.ts';
+import { ratesBetween } from '../top/rates.ts';
+import { type Sample, Sampler } from '../top/sample.ts';
+import { Screen } from '../top/screen.ts';
+import { type Frame, frameJson, frameLines } from '../top/view.ts';
 
 const INTERVAL_MS_MIN = 100;
 /** The number of busy-prefix samples that are averaged. */

@@ -1,16 +1,16 @@
-import { Arguments } from '../../../base/flags/arguments.js';
-import { parseToolFlags, type ToolFlag, ToolFlagError } from '../../../base/flags/pflag.js';
-import type { Draft } from '../../../clients/client/index.js';
-import type { RequestOp } from '../../../rpc/wire/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
-import { parseCompare } from '../compare-line.js';
-import { txnView } from '../print/kv-views.js';
-import { withOperandsOnly } from '../surplus-words.js';
-import { splitWords, trimSpace } from '../words.js';
-import { DEL_FLAGS, deleteRequest } from './del.js';
-import { GET_FLAGS, rangeRequest } from './get.js';
-import { PUT_FLAGS, putRequest } from './put.js';
+import { Arguments } from '../../../base/flags/arguments.ts';
+import { parseToolFlags, type ToolFlag, ToolFlagError } from '../../../base/flags/pflag.ts';
+import type { Draft } from '../../../clients/client/index.ts';
+import type { RequestOp } from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Call, type Command, option } from '../command.ts';
+import { parseCompare } from '../compare-line.ts';
+import { txnView } from '../print/kv-views.ts';
+import { withOperandsOnly } from '../surplus-words.ts';
+import { splitWords, trimSpace } from '../words.ts';
+import { DEL_FLAGS, deleteRequest } from './del.ts';
+import { GET_FLAGS, rangeRequest } from './get.ts';
+import { PUT_FLAGS, putRequest } from './put.ts';
 
 const INVALID_INPUT = 3;
 /** A caller may keep standard input open until it has the result, so surplus input is awaited only briefly. */

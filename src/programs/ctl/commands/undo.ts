@@ -7,17 +7,17 @@ import {
   planRevert,
   planUndo,
   UndoError,
-} from '../../../admin/undo/index.js';
-import { systemClock } from '../../../host/node/clock.js';
-import { ARCHIVE_FLAGS, TARGET_FLAGS } from '../../tool/archive-flags.js';
-import { CommandError } from '../../tool/command-error.js';
-import { StepProgress } from '../../tool/step-progress.js';
-import { type Command, option } from '../command.js';
-import { openInspector } from '../inspection.js';
-import { allKeysFlag } from '../key-range.js';
-import { type Sources, withPast } from '../undo/pasts.js';
-import { type DatedPlan, noteLeftOut, preview, report } from '../undo/report.js';
-import { requestOf, type UndoRequest } from '../undo/request.js';
+} from '../../../admin/undo/index.ts';
+import { systemClock } from '../../../host/node/clock.ts';
+import { ARCHIVE_FLAGS, TARGET_FLAGS } from '../../tool/archive-flags.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { StepProgress } from '../../tool/step-progress.ts';
+import { type Command, option } from '../command.ts';
+import { openInspector } from '../inspection.ts';
+import { allKeysFlag } from '../key-range.ts';
+import { type Sources, withPast } from '../undo/pasts.ts';
+import { type DatedPlan, noteLeftOut, preview, report } from '../undo/report.ts';
+import { requestOf, type UndoRequest } from '../undo/request.ts';
 
 export const undo: Command = {
   operands: '<key> [range_end]',

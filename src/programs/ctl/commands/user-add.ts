@@ -1,8 +1,8 @@
-import { AuthUserAddResponse } from '../../../rpc/wire/index.js';
-import { addApplicationUser, permissionsOf } from '../application-user.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
-import { newPassword } from '../new-password.js';
-import { doneView } from '../print/done-view.js';
+import { AuthUserAddResponse } from '../../../rpc/wire/index.ts';
+import { addApplicationUser, permissionsOf } from '../application-user.ts';
+import { badArguments, type Call, type Command, option } from '../command.ts';
+import { newPassword } from '../new-password.ts';
+import { doneView } from '../print/done-view.ts';
 
 export const userAdd: Command = {
   operands: '<name>[:password]',

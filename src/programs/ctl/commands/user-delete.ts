@@ -1,6 +1,6 @@
-import { AuthUserDeleteResponse } from '../../../rpc/wire/index.js';
-import { badArguments, type Command } from '../command.js';
-import { doneView } from '../print/done-view.js';
+import { AuthUserDeleteResponse } from '../../../rpc/wire/index.ts';
+import { badArguments, type Command } from '../command.ts';
+import { doneView } from '../print/done-view.ts';
 
 export const userDelete: Command = {
   operands: '<name>',

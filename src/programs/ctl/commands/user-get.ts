@@ -1,7 +1,7 @@
-import { AuthUserGetResponse } from '../../../rpc/wire/index.js';
-import { badArguments, type Command, option } from '../command.js';
-import { roleView } from '../print/role-view.js';
-import { messageFormats } from '../print/view.js';
+import { AuthUserGetResponse } from '../../../rpc/wire/index.ts';
+import { badArguments, type Command, option } from '../command.ts';
+import { roleView } from '../print/role-view.ts';
+import { messageFormats } from '../print/view.ts';
 
 export const userGet: Command = {
   operands: '<name>',

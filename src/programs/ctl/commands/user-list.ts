@@ -1,6 +1,6 @@
-import { AuthUserListResponse } from '../../../rpc/wire/index.js';
-import { badArguments, type Command } from '../command.js';
-import { messageFormats } from '../print/view.js';
+import { AuthUserListResponse } from '../../../rpc/wire/index.ts';
+import { badArguments, type Command } from '../command.ts';
+import { messageFormats } from '../print/view.ts';
 
 export const userList: Command = {
   operands: '',

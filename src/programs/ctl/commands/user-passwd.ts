@@ -1,7 +1,7 @@
-import { AuthUserChangePasswordResponse } from '../../../rpc/wire/index.js';
-import { badArguments, type Command, option } from '../command.js';
-import { newPassword } from '../new-password.js';
-import { doneView } from '../print/done-view.js';
+import { AuthUserChangePasswordResponse } from '../../../rpc/wire/index.ts';
+import { badArguments, type Command, option } from '../command.ts';
+import { newPassword } from '../new-password.ts';
+import { doneView } from '../print/done-view.ts';
 
 export const userPasswd: Command = {
   operands: '<name>',

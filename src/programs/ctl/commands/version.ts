@@ -1,5 +1,5 @@
-import { API_VERSION, QUOIN_VERSION } from '../../../rpc/wire/index.js';
-import { type Command, refuseSurplus } from '../command.js';
+import { API_VERSION, QUOIN_VERSION } from '../../../rpc/wire/index.ts';
+import { type Command, refuseSurplus } from '../command.ts';
 
 export const version: Command = {
   operands: '',

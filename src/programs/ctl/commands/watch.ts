@@ -1,15 +1,15 @@
-import { Arguments } from '../../../base/flags/arguments.js';
-import { parseToolFlags, ToolFlagError } from '../../../base/flags/pflag.js';
-import type { RpcClient } from '../../../host/node/client/rpc-client.js';
-import type { Event, WatchResponse } from '../../../rpc/wire/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { goQuoted } from '../../tool/go-text.js';
-import { type Call, type Command, option, refuseSurplus } from '../command.js';
-import { nameOf, watchView } from '../print/watch-view.js';
-import { withoutSurplus } from '../surplus-words.js';
-import { WatchSession } from '../watch-session.js';
-import { type Watched, type WatchVariables, watchedBy, watchVariables } from '../watch-words.js';
-import { splitWords } from '../words.js';
+import { Arguments } from '../../../base/flags/arguments.ts';
+import { parseToolFlags, ToolFlagError } from '../../../base/flags/pflag.ts';
+import type { RpcClient } from '../../../host/node/client/rpc-client.ts';
+import type { Event, WatchResponse } from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { goQuoted } from '../../tool/go-text.ts';
+import { type Call, type Command, option, refuseSurplus } from '../command.ts';
+import { nameOf, watchView } from '../print/watch-view.ts';
+import { withoutSurplus } from '../surplus-words.ts';
+import { WatchSession } from '../watch-session.ts';
+import { type Watched, type WatchVariables, watchedBy, watchVariables } from '../watch-words.ts';
+import { splitWords } from '../words.ts';
 
 const INVALID_INPUT = 3;
 const INTERRUPTED = 5;

@@ -1,12 +1,12 @@
 /** The authentication of `quoinctl console`, which stays valid as long as the tool runs. */
 import { X509Certificate } from 'node:crypto';
-import { isCertificateProblem } from '../../../admin/doctor/index.js';
-import { hasReason, type Rpcs } from '../../../clients/client/index.js';
-import { readTlsFile } from '../../../host/node/tls/reloading-files.js';
-import { CommandError } from '../../tool/command-error.js';
-import type { Call } from '../command.js';
-import { isEtcdError } from '../failures.js';
-import type { Standing } from './observer.js';
+import { isCertificateProblem } from '../../../admin/doctor/index.ts';
+import { hasReason, type Rpcs } from '../../../clients/client/index.ts';
+import { readTlsFile } from '../../../host/node/tls/reloading-files.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import type { Call } from '../command.ts';
+import { isEtcdError } from '../failures.ts';
+import type { Standing } from './observer.ts';
 
 const EXIT_BAD_CONNECTION = 2;
 /** The console also starts while the cluster is down, so it does not wait for long. */

@@ -3,17 +3,17 @@
  * survives the loss of any of them. The figures come from the inspection service, or else from `/metrics`.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Observation } from '../../../admin/console/index.js';
+import type { Observation } from '../../../admin/console/index.ts';
 import {
   addressKey,
   type EndpointFacts,
   type MemberFacts,
   Metrics,
   reportedFacts,
-} from '../../../admin/doctor/index.js';
-import type { Member, MemberView } from '../../../rpc/wire/index.js';
-import type { Probe } from '../doctor/probe.js';
-import { isEtcdError } from '../failures.js';
+} from '../../../admin/doctor/index.ts';
+import type { Member, MemberView } from '../../../rpc/wire/index.ts';
+import type { Probe } from '../doctor/probe.ts';
+import { isEtcdError } from '../failures.ts';
 
 /** A status that takes longer is raced by a new connection, which fails at once if the member is gone. */
 const STATUS_EXPECTED_MS = 150;

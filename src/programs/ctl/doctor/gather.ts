@@ -8,9 +8,9 @@ import {
   type MemberFacts,
   muteEndpointOf,
   reportedFacts,
-} from '../../../admin/doctor/index.js';
-import type { MemberListResponse, StatusResponse } from '../../../rpc/wire/index.js';
-import type { Probe } from './probe.js';
+} from '../../../admin/doctor/index.ts';
+import type { MemberListResponse, StatusResponse } from '../../../rpc/wire/index.ts';
+import type { Probe } from './probe.ts';
 
 /** The time between two readings of the counters of a member that does not report its recent disk latency. */
 const SECOND_READING_MS = 2000;

@@ -1,5 +1,5 @@
-import type { Call } from '../command.js';
-import { Probe } from './probe.js';
+import type { Call } from '../command.ts';
+import { Probe } from './probe.ts';
 
 /** Creates a probe with the connection settings of the command line. */
 export async function openProbe(call: Call, timeoutMs = call.number('command-timeout')): Promise<Probe> {

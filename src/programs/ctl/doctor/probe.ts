@@ -9,12 +9,12 @@ import {
   Metrics,
   type ReadFacts,
   SLOW_READ_MS,
-} from '../../../admin/doctor/index.js';
-import type { HttpClient } from '../../../base/platform/index.js';
-import type { EtcdError } from '../../../clients/client/index.js';
-import { parseEndpoint } from '../../../clients/client/index.js';
-import type { RpcClient } from '../../../host/node/client/rpc-client.js';
-import { readTlsFile } from '../../../host/node/tls/reloading-files.js';
+} from '../../../admin/doctor/index.ts';
+import type { HttpClient } from '../../../base/platform/index.ts';
+import type { EtcdError } from '../../../clients/client/index.ts';
+import { parseEndpoint } from '../../../clients/client/index.ts';
+import type { RpcClient } from '../../../host/node/client/rpc-client.ts';
+import { readTlsFile } from '../../../host/node/tls/reloading-files.ts';
 import {
   asCondition,
   type ClientLoad,
@@ -23,9 +23,9 @@ import {
   type MemberListResponse,
   type MemberView,
   type StatusResponse,
-} from '../../../rpc/wire/index.js';
-import { isEtcdError } from '../failures.js';
-import { factsOf, reach } from './reach.js';
+} from '../../../rpc/wire/index.ts';
+import { isEtcdError } from '../failures.ts';
+import { factsOf, reach } from './reach.ts';
 
 export interface ProbeOptions {
   readonly client: RpcClient;

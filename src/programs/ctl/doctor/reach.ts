@@ -5,9 +5,9 @@
 import type { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { connect as connectByTls } from 'node:tls';
-import type { CertificateFacts, EndpointFacts } from '../../../admin/doctor/index.js';
-import type { Endpoint } from '../../../clients/client/index.js';
-import { dial } from '../../../host/node/net/dial.js';
+import type { CertificateFacts, EndpointFacts } from '../../../admin/doctor/index.ts';
+import type { Endpoint } from '../../../clients/client/index.ts';
+import { dial } from '../../../host/node/net/dial.ts';
 
 export type Reached = Pick<EndpointFacts, 'state' | 'problem' | 'certificate'>;
 

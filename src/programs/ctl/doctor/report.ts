@@ -18,12 +18,12 @@ import {
   shownPriorityOf,
   showsSettings,
   voicesOf,
-} from '../../../admin/doctor/index.js';
-import { bytesText } from '../../../base/platform/index.js';
-import { printable } from '../../../base/stdx/index.js';
-import type { Output } from '../../tool/output.js';
-import { renderTable } from '../../tool/table.js';
-import type { View } from '../print/view.js';
+} from '../../../admin/doctor/index.ts';
+import { bytesText } from '../../../base/platform/index.ts';
+import { printable } from '../../../base/stdx/index.ts';
+import type { Output } from '../../tool/output.ts';
+import { renderTable } from '../../tool/table.ts';
+import type { View } from '../print/view.ts';
 
 const HEADERS = [
   'MEMBER',

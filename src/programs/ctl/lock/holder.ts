@@ -1,10 +1,10 @@
 /** What `lock` and `elect` do while they hold something. */
-import type { Client, Lock } from '../../../clients/client/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { type Call, refuseOrWarn } from '../command.js';
-import { isEtcdError } from '../failures.js';
-import type { Terminal } from '../terminal.js';
-import { ProcessTree } from './process-tree.js';
+import type { Client, Lock } from '../../../clients/client/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { type Call, refuseOrWarn } from '../command.ts';
+import { isEtcdError } from '../failures.ts';
+import type { Terminal } from '../terminal.ts';
+import { ProcessTree } from './process-tree.ts';
 
 /** Timers do not count a sleep of the machine, so the holder checks its lease at this interval. */
 const CHECK_MS = 200;

@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { adoptOrphans } from '../../../host/node/orphans.js';
+import { adoptOrphans } from '../../../host/node/orphans.ts';
 
 const POLL_MS = 20;
 /** A process that waits for a disk outlives SIGKILL, and one of another user cannot be signalled. */

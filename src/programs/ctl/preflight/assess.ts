@@ -10,14 +10,14 @@ import {
   nameOf,
   quotaOf,
   votersOf,
-} from '../../../admin/doctor/index.js';
-import { bytesText } from '../../../base/platform/index.js';
-import { hasQuirk, QUIRKS, releaseProblem } from '../../../store/membership/index.js';
-import { dataBytesOf, memoryRemark } from '../../tool/preflight-memory.js';
-import { type PreflightReport, type Remark, takeoverSeconds } from '../../tool/preflight-report.js';
-import { DATABASE_GROWTH } from '../../tool/preflight-space.js';
-import { ignoredSettings, isQuoin, refusedSettings } from './settings.js';
-import { assessSpace } from './space.js';
+} from '../../../admin/doctor/index.ts';
+import { bytesText } from '../../../base/platform/index.ts';
+import { hasQuirk, QUIRKS, releaseProblem } from '../../../store/membership/index.ts';
+import { dataBytesOf, memoryRemark } from '../../tool/preflight-memory.ts';
+import { type PreflightReport, type Remark, takeoverSeconds } from '../../tool/preflight-report.ts';
+import { DATABASE_GROWTH } from '../../tool/preflight-space.ts';
+import { ignoredSettings, isQuoin, refusedSettings } from './settings.ts';
+import { assessSpace } from './space.ts';
 
 const LOG_BYTES = 64e6;
 /** etcd does not report the length of its keys. Those of Kubernetes are shorter on average. */

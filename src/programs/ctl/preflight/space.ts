@@ -9,15 +9,15 @@ import {
   nameOf,
   quotaOf,
   repairShortage,
-} from '../../../admin/doctor/index.js';
-import type { PreflightReport, Remark } from '../../tool/preflight-report.js';
+} from '../../../admin/doctor/index.ts';
+import type { PreflightReport, Remark } from '../../tool/preflight-report.ts';
 import {
   DATABASE_GROWTH,
   mayFireSizeAlert,
   repairRemark,
   sizeAlertRemark,
   smallDiskRemarks,
-} from '../../tool/preflight-space.js';
+} from '../../tool/preflight-space.ts';
 
 export function assessSpace(facts: Facts): Pick<PreflightReport, 'warnings' | 'needs'> {
   const members = facts.members.filter(({ status }) => status !== undefined);

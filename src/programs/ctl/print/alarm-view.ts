@@ -1,7 +1,7 @@
 /** Prints alarms that are raised, or that were disarmed. */
-import { AlarmResponse, AlarmType } from '../../../rpc/wire/index.js';
-import { field, headerFields } from './fields.js';
-import { messageFormats, type View } from './view.js';
+import { AlarmResponse, AlarmType } from '../../../rpc/wire/index.ts';
+import { field, headerFields } from './fields.ts';
+import { messageFormats, type View } from './view.ts';
 
 export function alarmView(response: AlarmResponse): View {
   return {

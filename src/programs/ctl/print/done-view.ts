@@ -1,7 +1,7 @@
 /** Prints responses that only confirm success. */
-import type { MessageType, ResponseHeader } from '../../../rpc/wire/index.js';
-import { headerFields } from './fields.js';
-import { messageFormats, type View } from './view.js';
+import type { MessageType, ResponseHeader } from '../../../rpc/wire/index.ts';
+import { headerFields } from './fields.ts';
+import { messageFormats, type View } from './view.ts';
 
 export function doneView<T extends { readonly header: ResponseHeader | undefined }>(
   type: MessageType<T>,

@@ -1,8 +1,8 @@
 /** The lines `"Name" : value` of `--write-out=fields`. */
 
-import type { KeyValue, ResponseHeader } from '../../../rpc/wire/index.js';
-import { goQuoted } from '../../tool/go-text.js';
-import type { Output } from '../../tool/output.js';
+import type { KeyValue, ResponseHeader } from '../../../rpc/wire/index.ts';
+import { goQuoted } from '../../tool/go-text.ts';
+import type { Output } from '../../tool/output.ts';
 
 export function field(out: Output, name: string, value: string | number | bigint | boolean): void {
   out.line(`"${name}" : ${value}`);

@@ -7,11 +7,11 @@ import {
   RangeResponse,
   type ResponseOp,
   TxnResponse,
-} from '../../../rpc/wire/index.js';
-import { hexEscaped } from '../../tool/go-text.js';
-import type { Output } from '../../tool/output.js';
-import { field, headerFields, kvFields } from './fields.js';
-import { messageFormats, type View } from './view.js';
+} from '../../../rpc/wire/index.ts';
+import { hexEscaped } from '../../tool/go-text.ts';
+import type { Output } from '../../tool/output.ts';
+import { field, headerFields, kvFields } from './fields.ts';
+import { messageFormats, type View } from './view.ts';
 
 function pair(out: Output, { key, value }: KeyValue, isHex: boolean, valueOnly = false): void {
   const shown = (bytes: Uint8Array): Uint8Array => (isHex ? hexEscaped(bytes) : bytes);

@@ -3,9 +3,9 @@
  * alone.
  */
 
-import { ResponseHeader } from '../../../rpc/wire/index.js';
-import { messageJson, objectJson } from '../../tool/json.js';
-import type { View } from './view.js';
+import { ResponseHeader } from '../../../rpc/wire/index.ts';
+import { messageJson, objectJson } from '../../tool/json.ts';
+import type { View } from './view.ts';
 
 export function leaseJson(
   header: ResponseHeader | undefined,

@@ -1,11 +1,11 @@
 /** Prints member responses. With `--hex` their ids are hexadecimal in JSON too. */
 
-import { Member, type MemberAddResponse, type MessageType, ResponseHeader } from '../../../rpc/wire/index.js';
-import { goQuoted } from '../../tool/go-text.js';
-import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.js';
-import type { Output } from '../../tool/output.js';
-import { field, headerFields } from './fields.js';
-import type { View } from './view.js';
+import { Member, type MemberAddResponse, type MessageType, ResponseHeader } from '../../../rpc/wire/index.ts';
+import { goQuoted } from '../../tool/go-text.ts';
+import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.ts';
+import type { Output } from '../../tool/output.ts';
+import { field, headerFields } from './fields.ts';
+import type { View } from './view.ts';
 
 type MembersResponse = Partial<MemberAddResponse>;
 

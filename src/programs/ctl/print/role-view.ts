@@ -1,9 +1,9 @@
-import { prefixEnd } from '../../../clients/client/index.js';
-import { AuthRoleGetResponse, type Permission, PermissionType } from '../../../rpc/wire/index.js';
-import { goQuoted } from '../../tool/go-text.js';
-import type { Output } from '../../tool/output.js';
-import { field, headerFields } from './fields.js';
-import { messageFormats, type View } from './view.js';
+import { prefixEnd } from '../../../clients/client/index.ts';
+import { AuthRoleGetResponse, type Permission, PermissionType } from '../../../rpc/wire/index.ts';
+import { goQuoted } from '../../tool/go-text.ts';
+import type { Output } from '../../tool/output.ts';
+import { field, headerFields } from './fields.ts';
+import { messageFormats, type View } from './view.ts';
 
 export function roleView(role: string, response: AuthRoleGetResponse): View {
   const lines = (out: Output, title: string, other: PermissionType): void => {

@@ -1,4 +1,4 @@
-import { goQuoted } from '../../tool/go-text.js';
+import { goQuoted } from '../../tool/go-text.ts';
 
 /** Keys and values for people: on one line, without control characters, and shortened to `bytesMax`. */
 export function shownBytes(bytes: Uint8Array, bytesMax = Number.POSITIVE_INFINITY): string {

@@ -1,10 +1,10 @@
 /** A result in the formats of `--write-out`. What a view lacks is refused, as etcdctl does. */
 
-import type { MessageType } from '../../../rpc/wire/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { messageJsonParts } from '../../tool/json.js';
-import type { Output } from '../../tool/output.js';
-import { renderTable } from '../../tool/table.js';
+import type { MessageType } from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { messageJsonParts } from '../../tool/json.ts';
+import type { Output } from '../../tool/output.ts';
+import { renderTable } from '../../tool/table.ts';
 
 export const FORMATS = ['fields', 'json', 'protobuf', 'simple', 'table'] as const;
 export type Format = (typeof FORMATS)[number];

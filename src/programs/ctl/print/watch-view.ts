@@ -1,9 +1,9 @@
-import { Event, EventType, ResponseHeader, type WatchResponse } from '../../../rpc/wire/index.js';
-import { hexEscaped } from '../../tool/go-text.js';
-import { arrayJson, messageJson, objectJson } from '../../tool/json.js';
-import type { Output } from '../../tool/output.js';
-import { field, headerFields, kvFields } from './fields.js';
-import type { View } from './view.js';
+import { Event, EventType, ResponseHeader, type WatchResponse } from '../../../rpc/wire/index.ts';
+import { hexEscaped } from '../../tool/go-text.ts';
+import { arrayJson, messageJson, objectJson } from '../../tool/json.ts';
+import type { Output } from '../../tool/output.ts';
+import { field, headerFields, kvFields } from './fields.ts';
+import type { View } from './view.ts';
 
 export function watchView(response: WatchResponse): View {
   const { header, events, compactRevision, canceled, created } = response;

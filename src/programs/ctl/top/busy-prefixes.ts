@@ -4,10 +4,10 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Inspector, prefixOf, writersSince } from '../../../admin/inspect/index.js';
-import { decodeKey } from '../../../clients/client/index.js';
-import type { RpcClient } from '../../../host/node/client/rpc-client.js';
-import { isEtcdError } from '../failures.js';
+import { type Inspector, prefixOf, writersSince } from '../../../admin/inspect/index.ts';
+import { decodeKey } from '../../../clients/client/index.ts';
+import type { RpcClient } from '../../../host/node/client/rpc-client.ts';
+import { isEtcdError } from '../failures.ts';
 
 /** The fraction of the interval for which the watch is open. */
 const OPEN_PART = 0.25;

@@ -1,6 +1,6 @@
 /** Rates between two samples. */
-import type { Histogram, Labels, Metrics } from '../../../admin/doctor/index.js';
-import type { MemberSample, Sample } from './sample.js';
+import type { Histogram, Labels, Metrics } from '../../../admin/doctor/index.ts';
+import type { MemberSample, Sample } from './sample.ts';
 
 export interface Rates {
   readonly members: readonly MemberRates[];

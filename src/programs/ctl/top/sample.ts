@@ -1,9 +1,9 @@
 /** The state and counters of all members at one moment. */
 
-import { type Metrics, type RecentSlowRequest, recentSlowRequests } from '../../../admin/doctor/index.js';
-import type { ClientLoad, StatusResponse } from '../../../rpc/wire/index.js';
-import type { Probe } from '../doctor/probe.js';
-import { isEtcdError } from '../failures.js';
+import { type Metrics, type RecentSlowRequest, recentSlowRequests } from '../../../admin/doctor/index.ts';
+import type { ClientLoad, StatusResponse } from '../../../rpc/wire/index.ts';
+import type { Probe } from '../doctor/probe.ts';
+import { isEtcdError } from '../failures.ts';
 
 export interface Sample {
   readonly atMs: number;

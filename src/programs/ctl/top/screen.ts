@@ -1,6 +1,6 @@
 /** A terminal that is redrawn in place, and restored afterwards. */
 import type { ReadStream, WriteStream } from 'node:tty';
-import { fit } from './layout.js';
+import { fit } from './layout.ts';
 
 const ESCAPE = '\u001b[';
 /** Switches to the alternate screen and hides the cursor. */

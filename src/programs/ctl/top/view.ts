@@ -1,11 +1,11 @@
 /** The state of the cluster, as lines of text. */
-import { countedBytes, quotaOf, type RecentSlowRequest } from '../../../admin/doctor/index.js';
-import { bytesText } from '../../../base/platform/index.js';
-import { printable } from '../../../base/stdx/index.js';
-import type { Busy, BusyPrefix } from './busy-prefixes.js';
-import { type Column, cut, tableLines, wrapped } from './layout.js';
-import type { ClientRates, MemberRates, Rates, RequestRates } from './rates.js';
-import type { MemberSample, Sample } from './sample.js';
+import { countedBytes, quotaOf, type RecentSlowRequest } from '../../../admin/doctor/index.ts';
+import { bytesText } from '../../../base/platform/index.ts';
+import { printable } from '../../../base/stdx/index.ts';
+import type { Busy, BusyPrefix } from './busy-prefixes.ts';
+import { type Column, cut, tableLines, wrapped } from './layout.ts';
+import type { ClientRates, MemberRates, Rates, RequestRates } from './rates.ts';
+import type { MemberSample, Sample } from './sample.ts';
 
 export interface Frame {
   readonly sample: Sample;

@@ -7,8 +7,8 @@ import {
   type KeyRange,
   type Past,
   storedPast,
-} from '../../../admin/undo/index.js';
-import type { Rpcs } from '../../../clients/client/index.js';
+} from '../../../admin/undo/index.ts';
+import type { Rpcs } from '../../../clients/client/index.ts';
 import {
   type Archive,
   BackupError,
@@ -18,12 +18,12 @@ import {
   replayTo,
   type Summary,
   type Target,
-} from '../../../member/backup/index.js';
-import { archiveUrlOf, withArchive } from '../../tool/archive-flags.js';
-import { CommandError } from '../../tool/command-error.js';
-import type { StepProgress } from '../../tool/step-progress.js';
-import { clusterTimelines } from '../cluster-archive.js';
-import { badArguments, type Call } from '../command.js';
+} from '../../../member/backup/index.ts';
+import { archiveUrlOf, withArchive } from '../../tool/archive-flags.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import type { StepProgress } from '../../tool/step-progress.ts';
+import { clusterTimelines } from '../cluster-archive.ts';
+import { badArguments, type Call } from '../command.ts';
 
 export type PastTarget = Exclude<Target, { kind: 'latest' }>;
 
@@ -129,7 +129,7 @@ async function archivedState({ call, rpc, range, progress }: Sources, archive: A
     isOnOwnTimeline: async () => own.length === 1 && (await timeline()) === own[0],
     point: async () => locate(parts, await timeline(), target),
     async withKeys<T>(revision: number, work: (past: Past, timeMs: number) => Promise<T>): Promise<T> {
-      const { withWorkspace } = await import('../../../host/node/backup/workspace.js');
+      const { withWorkspace } = await import('../../../host/node/backup/workspace.ts');
       return withWorkspace(async (workspace) => {
         const replica = await replayTo({ ...parts, workspace }, await timeline(), {
           kind: 'revision',

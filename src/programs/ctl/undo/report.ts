@@ -10,16 +10,16 @@ import {
   type UndoChange,
   type UndoPlan,
   type UndoResult,
-} from '../../../admin/undo/index.js';
-import { timeText } from '../../../base/platform/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { mayHaveBeenWritten, splitNote } from '../batch-reports.js';
-import type { Call } from '../command.js';
-import { isEtcdError, messageOf } from '../failures.js';
-import { isAllKeys } from '../key-range.js';
-import { shownBytes, shownChange } from '../print/shown-bytes.js';
-import type { StateTime } from './pasts.js';
-import type { UndoRequest } from './request.js';
+} from '../../../admin/undo/index.ts';
+import { timeText } from '../../../base/platform/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { mayHaveBeenWritten, splitNote } from '../batch-reports.ts';
+import type { Call } from '../command.ts';
+import { isEtcdError, messageOf } from '../failures.ts';
+import { isAllKeys } from '../key-range.ts';
+import { shownBytes, shownChange } from '../print/shown-bytes.ts';
+import type { StateTime } from './pasts.ts';
+import type { UndoRequest } from './request.ts';
 
 /** Without `--dry-run`, the preview lists only this many keys. */
 const PREVIEW_KEYS = 50;

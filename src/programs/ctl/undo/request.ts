@@ -1,13 +1,13 @@
 /** What the arguments of `undo` ask for. */
 
-import type { KeyRange, UndoOptions } from '../../../admin/undo/index.js';
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { rangeOfPrefix } from '../../../clients/client/index.js';
-import { targetOf } from '../../tool/archive-flags.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Call } from '../command.js';
-import { ALL_KEYS_ADVICE, checkOneRange, isAllKeys, keyRange } from '../key-range.js';
-import type { PastTarget } from './pasts.js';
+import type { KeyRange, UndoOptions } from '../../../admin/undo/index.ts';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { rangeOfPrefix } from '../../../clients/client/index.ts';
+import { targetOf } from '../../tool/archive-flags.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Call } from '../command.ts';
+import { ALL_KEYS_ADVICE, checkOneRange, isAllKeys, keyRange } from '../key-range.ts';
+import type { PastTarget } from './pasts.ts';
 
 /** The revisions of a mistake, with both ends. */
 export interface RevisionSpan {

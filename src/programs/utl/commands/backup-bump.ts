@@ -1,9 +1,9 @@
 /** `backup bump`: the bump that takes a snapshot above every revision in an archive, and lets its cluster continue that archive. */
-import { REVISION_STEP, restoredRevision, summarizeAll } from '../../../member/backup/index.js';
-import { ARCHIVE_FLAGS, withArchive } from '../../tool/archive-flags.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Command } from '../command.js';
-import { statusOfFile } from './snapshot-status.js';
+import { REVISION_STEP, restoredRevision, summarizeAll } from '../../../member/backup/index.ts';
+import { ARCHIVE_FLAGS, withArchive } from '../../tool/archive-flags.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Command } from '../command.ts';
+import { statusOfFile } from './snapshot-status.ts';
 
 /** The bump, in whole billions, that takes a revision to `start` or just above. */
 export const bumpTo = (start: number, revision: number): number =>

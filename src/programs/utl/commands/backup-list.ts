@@ -1,6 +1,6 @@
 /** `backup list`: what an archive can restore, according to its listing. */
 
-import { bytesText, timeText } from '../../../base/platform/index.js';
+import { bytesText, timeText } from '../../../base/platform/index.ts';
 import {
   currentOf,
   named,
@@ -11,11 +11,11 @@ import {
   spansOf,
   spanText,
   summarizeAll,
-} from '../../../member/backup/index.js';
-import { ARCHIVE_FLAGS, withArchive } from '../../tool/archive-flags.js';
-import { renderTable } from '../../tool/table.js';
-import { badArguments, type Call, type Command } from '../command.js';
-import { checkListFormat } from '../output.js';
+} from '../../../member/backup/index.ts';
+import { ARCHIVE_FLAGS, withArchive } from '../../tool/archive-flags.ts';
+import { renderTable } from '../../tool/table.ts';
+import { badArguments, type Call, type Command } from '../command.ts';
+import { checkListFormat } from '../output.ts';
 
 interface Listed extends Summary {
   readonly spans: readonly Span[];

@@ -1,6 +1,6 @@
 /** `backup prune`: deletes whole timelines. Members never do that, because they cannot tell whether one is still needed. */
 
-import { bytesText, timeText } from '../../../base/platform/index.js';
+import { bytesText, timeText } from '../../../base/platform/index.ts';
 import {
   type Archive,
   ColdObjectError,
@@ -18,11 +18,11 @@ import {
   sizeOf,
   spanText,
   summarizeAll,
-} from '../../../member/backup/index.js';
-import { ARCHIVE_FLAGS, timeOf, withArchive } from '../../tool/archive-flags.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Call, type Command, flag } from '../command.js';
-import { canAsk, isConfirmed } from '../confirm.js';
+} from '../../../member/backup/index.ts';
+import { ARCHIVE_FLAGS, timeOf, withArchive } from '../../tool/archive-flags.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Call, type Command, flag } from '../command.ts';
+import { canAsk, isConfirmed } from '../confirm.ts';
 
 export const backupPrune: Command = {
   operands: '--from {archive} [--timeline {timeline} | --ended-before {time}]',

@@ -1,8 +1,8 @@
 /** `backup verify`: replays an archive, and names what is damaged and what can still be restored. */
 
-import { withWorkspace } from '../../../host/node/backup/workspace.js';
-import { guardOf, prepareProcess } from '../../../host/node/runtime/memory-guard.js';
-import { anonymousBytes, freeBytes } from '../../../host/node/runtime/memory-limit.js';
+import { withWorkspace } from '../../../host/node/backup/workspace.ts';
+import { guardOf, prepareProcess } from '../../../host/node/runtime/memory-guard.ts';
+import { anonymousBytes, freeBytes } from '../../../host/node/runtime/memory-limit.ts';
 import {
   currentOf,
   lostTimelines,
@@ -10,13 +10,13 @@ import {
   summarizeAll,
   type Verified,
   verifyTimeline,
-} from '../../../member/backup/index.js';
-import { ARCHIVE_FLAGS, withArchive } from '../../tool/archive-flags.js';
-import { CommandError } from '../../tool/command-error.js';
-import { StepProgress } from '../../tool/step-progress.js';
-import { badArguments, type Command } from '../command.js';
-import { checkListFormat } from '../output.js';
-import { chosenOf, warnOfFork } from './backup-list.js';
+} from '../../../member/backup/index.ts';
+import { ARCHIVE_FLAGS, withArchive } from '../../tool/archive-flags.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { StepProgress } from '../../tool/step-progress.ts';
+import { badArguments, type Command } from '../command.ts';
+import { checkListFormat } from '../output.ts';
+import { chosenOf, warnOfFork } from './backup-list.ts';
 
 const GUARD_MS = 20;
 

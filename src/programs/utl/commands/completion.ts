@@ -1,7 +1,7 @@
 /** `completion`: scripts by which shells complete command lines. */
-import { completionScript, SHELLS } from '../../tool/completion.js';
-import { badArguments, type Command, type Listed } from '../command.js';
-import { GLOBAL_FLAGS } from '../global-flags.js';
+import { completionScript, SHELLS } from '../../tool/completion.ts';
+import { badArguments, type Command, type Listed } from '../command.ts';
+import { GLOBAL_FLAGS } from '../global-flags.ts';
 
 export const completionOf = (catalog: readonly Listed[]): Command => ({
   operands: `[${SHELLS.join('|')}]`,

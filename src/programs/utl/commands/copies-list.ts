@@ -3,21 +3,21 @@
  * member runs.
  */
 import { statSync } from 'node:fs';
-import type { Progress } from '../../../base/platform/index.js';
-import { bytesText } from '../../../base/platform/index.js';
-import { FileCopies } from '../../../host/data-dir/copies/file-copies.js';
-import { bytesOf, dataFilesOf } from '../../../host/data-dir/copies/files.js';
-import { isFileProblem } from '../../../host/data-dir/takeover/inspect.js';
-import { DataDirInUseError, DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
-import type { Copy } from '../../../member/lifecycle/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { countedStep } from '../../tool/step-progress.js';
-import { renderTable } from '../../tool/table.js';
-import { badArguments, type Command } from '../command.js';
-import { type DataFacts, factsOf, incarnationFileOf } from '../data-dir/copy-facts.js';
-import { FOLDER_FLAGS, type MemberFolders, memberFolders } from '../data-dir/folders.js';
-import { foldersOfCopy } from '../data-dir/with-copies.js';
-import { checkListFormat } from '../output.js';
+import type { Progress } from '../../../base/platform/index.ts';
+import { bytesText } from '../../../base/platform/index.ts';
+import { FileCopies } from '../../../host/data-dir/copies/file-copies.ts';
+import { bytesOf, dataFilesOf } from '../../../host/data-dir/copies/files.ts';
+import { isFileProblem } from '../../../host/data-dir/takeover/inspect.ts';
+import { DataDirInUseError, DataDirLock } from '../../../host/node/fs/data-dir-lock.ts';
+import type { Copy } from '../../../member/lifecycle/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { countedStep } from '../../tool/step-progress.ts';
+import { renderTable } from '../../tool/table.ts';
+import { badArguments, type Command } from '../command.ts';
+import { type DataFacts, factsOf, incarnationFileOf } from '../data-dir/copy-facts.ts';
+import { FOLDER_FLAGS, type MemberFolders, memberFolders } from '../data-dir/folders.ts';
+import { foldersOfCopy } from '../data-dir/with-copies.ts';
+import { checkListFormat } from '../output.ts';
 
 /** The log and the database are undefined for a running member, whose files change while they are read. */
 type Row = Partial<DataFacts> & Partial<Copy> & Pick<Copy, 'bytes' | 'wallTime'>;

@@ -5,29 +5,29 @@
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { EXPORT_DRAFT_NAME, layoutOf, namesIn } from '../../../host/data-dir/takeover/layout.js';
-import { NodeDisk } from '../../../host/node/fs/disk.js';
-import { makeFolder } from '../../../host/node/fs/make-folder.js';
-import { keepOwnersIn, writeOwnedFile } from '../../../host/node/fs/owner.js';
-import { publish, syncDirOf, syncParents } from '../../../host/node/fs/publish.js';
-import { DAMAGE_MARK_NAME, readDamageMark } from '../../../member/lifecycle/index.js';
-import { QUOTA_BYTES_DEFAULT } from '../../../member/server/index.js';
+import { EXPORT_DRAFT_NAME, layoutOf, namesIn } from '../../../host/data-dir/takeover/layout.ts';
+import { NodeDisk } from '../../../host/node/fs/disk.ts';
+import { makeFolder } from '../../../host/node/fs/make-folder.ts';
+import { keepOwnersIn, writeOwnedFile } from '../../../host/node/fs/owner.ts';
+import { publish, syncDirOf, syncParents } from '../../../host/node/fs/publish.ts';
+import { DAMAGE_MARK_NAME, readDamageMark } from '../../../member/lifecycle/index.ts';
+import { QUOTA_BYTES_DEFAULT } from '../../../member/server/index.ts';
 import {
   clusterVersionOf,
   FIRST_LOG_FILE,
   newEtcdLog,
   newEtcdSnapshot,
   type Promises,
-} from '../../../store/formats/index.js';
-import type { Cluster, Member } from '../../../store/membership/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { countedStep } from '../../tool/step-progress.js';
-import { badArguments, type Call, type Command, flag } from '../command.js';
-import { type EtcdQuota, etcdQuotaOf, etcdQuotaText } from '../data-dir/etcd-quota.js';
-import { FOLDER_FLAGS, memberFolders, NEWEST_LOG_FLAG } from '../data-dir/folders.js';
-import { handBack } from '../data-dir/hand-back.js';
-import { type EntryChoice, StoppedMember } from '../data-dir/stopped-member.js';
-import { writeSnapshotFile } from '../data-dir/write-snapshot.js';
+} from '../../../store/formats/index.ts';
+import type { Cluster, Member } from '../../../store/membership/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { countedStep } from '../../tool/step-progress.ts';
+import { badArguments, type Call, type Command, flag } from '../command.ts';
+import { type EtcdQuota, etcdQuotaOf, etcdQuotaText } from '../data-dir/etcd-quota.ts';
+import { FOLDER_FLAGS, memberFolders, NEWEST_LOG_FLAG } from '../data-dir/folders.ts';
+import { handBack } from '../data-dir/hand-back.ts';
+import { type EntryChoice, StoppedMember } from '../data-dir/stopped-member.ts';
+import { writeSnapshotFile } from '../data-dir/write-snapshot.ts';
 
 export const exportDataDir: Command = {
   operands: '<new data dir | --in-place> --data-dir {data dir}',

@@ -1,11 +1,11 @@
 /** `export`: the state of a stopped member as a snapshot file, which Quoin and etcd restore. */
 
-import { bytesText } from '../../../base/platform/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Command, flag } from '../command.js';
-import { FOLDER_FLAGS, memberFolders } from '../data-dir/folders.js';
-import { StoppedMember } from '../data-dir/stopped-member.js';
-import { writeSnapshotFile } from '../data-dir/write-snapshot.js';
+import { bytesText } from '../../../base/platform/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Command, flag } from '../command.ts';
+import { FOLDER_FLAGS, memberFolders } from '../data-dir/folders.ts';
+import { StoppedMember } from '../data-dir/stopped-member.ts';
+import { writeSnapshotFile } from '../data-dir/write-snapshot.ts';
 
 export const exportSnapshot: Command = {
   operands: '<filename> --data-dir {data dir}',

@@ -1,13 +1,13 @@
 /** `hashkv`: the hash of the keys in a snapshot file or a stopped member's data, as a running member would compute it. */
 import { statSync } from 'node:fs';
-import { ToolFlagError } from '../../../base/flags/pflag.js';
-import { hashOfFile, type KeysHash } from '../../../store/formats/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { type Call, type Command, flag } from '../command.js';
-import { memberFolders, WAL_DIR_FLAG } from '../data-dir/folders.js';
-import { StoppedMember } from '../data-dir/stopped-member.js';
-import { checkFormat, numberField, printFields } from '../output.js';
-import { checkedBoltFile, integrityError, openSnapshot } from '../snapshot-input.js';
+import { ToolFlagError } from '../../../base/flags/pflag.ts';
+import { hashOfFile, type KeysHash } from '../../../store/formats/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { type Call, type Command, flag } from '../command.ts';
+import { memberFolders, WAL_DIR_FLAG } from '../data-dir/folders.ts';
+import { StoppedMember } from '../data-dir/stopped-member.ts';
+import { checkFormat, numberField, printFields } from '../output.ts';
+import { checkedBoltFile, integrityError, openSnapshot } from '../snapshot-input.ts';
 
 const RECORDS_PER_STEP = 10_000;
 

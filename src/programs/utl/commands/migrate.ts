@@ -3,11 +3,11 @@
  * same files, whichever etcd API version they serve, so this only checks that the data would start.
  */
 
-import { API_VERSION } from '../../../rpc/wire/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Command, flag } from '../command.js';
-import { DATA_DIR_FLAG, memberFolders, WAL_DIR_FLAG } from '../data-dir/folders.js';
-import { StoppedMember } from '../data-dir/stopped-member.js';
+import { API_VERSION } from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { badArguments, type Command, flag } from '../command.ts';
+import { DATA_DIR_FLAG, memberFolders, WAL_DIR_FLAG } from '../data-dir/folders.ts';
+import { StoppedMember } from '../data-dir/stopped-member.ts';
 
 const MINOR_MIN = 5;
 const MINOR = Number(API_VERSION.split('.')[1]);

@@ -1,25 +1,25 @@
 /** `preflight`: whether Quoin can take over the data directory of a stopped etcd member. It changes nothing. */
 
-import { bytesText } from '../../../base/platform/index.js';
-import { type Inspection, inspectTakeover } from '../../../host/data-dir/takeover/inspect.js';
-import { QUOTA_BYTES_DEFAULT } from '../../../member/server/index.js';
-import { dataBytesOf, memoryRemark } from '../../tool/preflight-memory.js';
+import { bytesText } from '../../../base/platform/index.ts';
+import { type Inspection, inspectTakeover } from '../../../host/data-dir/takeover/inspect.ts';
+import { QUOTA_BYTES_DEFAULT } from '../../../member/server/index.ts';
+import { dataBytesOf, memoryRemark } from '../../tool/preflight-memory.ts';
 import {
   checkPreflightFormat,
   concludePreflight,
   type PreflightReport,
   type Remark,
   takeoverSeconds,
-} from '../../tool/preflight-report.js';
+} from '../../tool/preflight-report.ts';
 import {
   DATABASE_GROWTH,
   repairBytes,
   repairRemark,
   sizeAlertRemark,
   smallDiskRemarks,
-} from '../../tool/preflight-space.js';
-import { badArguments, type Command, flag } from '../command.js';
-import { FOLDER_FLAGS } from '../data-dir/folders.js';
+} from '../../tool/preflight-space.ts';
+import { badArguments, type Command, flag } from '../command.ts';
+import { FOLDER_FLAGS } from '../data-dir/folders.ts';
 
 export const preflight: Command = {
   operands: '--data-dir {data dir}',

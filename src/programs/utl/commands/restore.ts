@@ -1,12 +1,12 @@
 /** `restore`: a state from an archive, as the data directory of a new member or as a snapshot file. It only reads the archive. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type LogSink, timeText } from '../../../base/platform/index.js';
-import { REVISION_BUMP_MAX } from '../../../host/config/backup.js';
-import { restoreDrafts, restoreFolder } from '../../../host/data-dir/backup/folders.js';
-import { installState } from '../../../host/data-dir/backup/install.js';
-import { removeTree, withCleanUp } from '../../../host/node/backup/clean-up.js';
-import { NodeWorkspace } from '../../../host/node/backup/workspace.js';
+import { type LogSink, timeText } from '../../../base/platform/index.ts';
+import { REVISION_BUMP_MAX } from '../../../host/config/backup.ts';
+import { restoreDrafts, restoreFolder } from '../../../host/data-dir/backup/folders.ts';
+import { installState } from '../../../host/data-dir/backup/install.ts';
+import { removeTree, withCleanUp } from '../../../host/node/backup/clean-up.ts';
+import { NodeWorkspace } from '../../../host/node/backup/workspace.ts';
 import {
   choose,
   isRecent,
@@ -19,17 +19,17 @@ import {
   summarizeAll,
   tokenFor,
   type Workspace,
-} from '../../../member/backup/index.js';
-import type { DataDir } from '../../../store/storage/index.js';
-import { ageText } from '../../tool/age-text.js';
-import { ARCHIVE_FLAGS, TARGET_FLAGS, targetOf, withArchive } from '../../tool/archive-flags.js';
-import { CommandError } from '../../tool/command-error.js';
-import { StepProgress } from '../../tool/step-progress.js';
-import { badArguments, type Call, type Command, flag } from '../command.js';
-import { restoreInto } from '../data-dir/restore-target.js';
-import { writeSnapshotFile } from '../data-dir/write-snapshot.js';
-import { checkListFormat } from '../output.js';
-import { flagsOf, newCluster, type RestoreFlags, snapshotRestore } from './snapshot-restore.js';
+} from '../../../member/backup/index.ts';
+import type { DataDir } from '../../../store/storage/index.ts';
+import { ageText } from '../../tool/age-text.ts';
+import { ARCHIVE_FLAGS, TARGET_FLAGS, targetOf, withArchive } from '../../tool/archive-flags.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { StepProgress } from '../../tool/step-progress.ts';
+import { badArguments, type Call, type Command, flag } from '../command.ts';
+import { restoreInto } from '../data-dir/restore-target.ts';
+import { writeSnapshotFile } from '../data-dir/write-snapshot.ts';
+import { checkListFormat } from '../output.ts';
+import { flagsOf, newCluster, type RestoreFlags, snapshotRestore } from './snapshot-restore.ts';
 
 const MEMBER_FLAGS = snapshotRestore.flags.filter(
   ({ name }) => !['bump-revision', 'mark-compacted'].includes(name),

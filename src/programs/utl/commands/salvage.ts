@@ -1,15 +1,15 @@
 /** `salvage`: the intact records of a damaged member as a snapshot file, and a list of what is lost or uncertain. */
 import { resolve } from 'node:path';
-import { isFileProblem } from '../../../host/data-dir/takeover/inspect.js';
-import { isBelow } from '../../../host/data-dir/takeover/layout.js';
-import { CommandError } from '../../tool/command-error.js';
-import { goQuoted } from '../../tool/go-text.js';
-import { badArguments, type Command, flag } from '../command.js';
-import { FOLDER_FLAGS, lockFolders, memberFolders, NEWEST_LOG_FLAG } from '../data-dir/folders.js';
-import { findCopy, foldersOfCopy } from '../data-dir/with-copies.js';
-import { writeSnapshotFile } from '../data-dir/write-snapshot.js';
-import { checkListFormat } from '../output.js';
-import { LOST_LEASE_TTL_SECONDS, type SalvageReport, salvageMember } from '../salvage/salvage.js';
+import { isFileProblem } from '../../../host/data-dir/takeover/inspect.ts';
+import { isBelow } from '../../../host/data-dir/takeover/layout.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { goQuoted } from '../../tool/go-text.ts';
+import { badArguments, type Command, flag } from '../command.ts';
+import { FOLDER_FLAGS, lockFolders, memberFolders, NEWEST_LOG_FLAG } from '../data-dir/folders.ts';
+import { findCopy, foldersOfCopy } from '../data-dir/with-copies.ts';
+import { writeSnapshotFile } from '../data-dir/write-snapshot.ts';
+import { checkListFormat } from '../output.ts';
+import { LOST_LEASE_TTL_SECONDS, type SalvageReport, salvageMember } from '../salvage/salvage.ts';
 
 export const salvage: Command = {
   operands: '<filename> --data-dir {data dir}',

@@ -1,11 +1,11 @@
 /** `snapshot status`: what is in a file. */
 
-import type { LogSink } from '../../../base/platform/index.js';
-import { bytesText } from '../../../base/platform/index.js';
-import { readSnapshotStatus, type SnapshotStatus } from '../../../store/formats/index.js';
-import { badArguments, type Command } from '../command.js';
-import { checkFormat, type Field, numberField, printFields } from '../output.js';
-import { checkedBoltFile, integrityError, openSnapshot } from '../snapshot-input.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { bytesText } from '../../../base/platform/index.ts';
+import { readSnapshotStatus, type SnapshotStatus } from '../../../store/formats/index.ts';
+import { badArguments, type Command } from '../command.ts';
+import { checkFormat, type Field, numberField, printFields } from '../output.ts';
+import { checkedBoltFile, integrityError, openSnapshot } from '../snapshot-input.ts';
 
 export const snapshotStatus: Command = {
   operands: '<filename>',

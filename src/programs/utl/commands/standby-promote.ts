@@ -2,19 +2,19 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { timeText } from '../../../base/platform/index.js';
-import { promotionRequest, standbyFolder, standbyStatusFile } from '../../../host/data-dir/backup/folders.js';
-import type { StandbyStatus } from '../../../host/data-dir/backup/standby-status.js';
-import { layoutOf } from '../../../host/data-dir/takeover/layout.js';
-import { readNote } from '../../../host/node/backup/local-state.js';
-import { DataDirInUseError, DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
-import { keepOwnersIn, writeOwnedFile } from '../../../host/node/fs/owner.js';
-import { type Lineage, pointText } from '../../../member/backup/index.js';
-import { ageText } from '../../tool/age-text.js';
-import { CommandError } from '../../tool/command-error.js';
-import { fileProblem } from '../../tool/file-problem.js';
-import { badArguments, type Command, flag } from '../command.js';
-import { canAsk, isConfirmed } from '../confirm.js';
+import { timeText } from '../../../base/platform/index.ts';
+import { promotionRequest, standbyFolder, standbyStatusFile } from '../../../host/data-dir/backup/folders.ts';
+import type { StandbyStatus } from '../../../host/data-dir/backup/standby-status.ts';
+import { layoutOf } from '../../../host/data-dir/takeover/layout.ts';
+import { readNote } from '../../../host/node/backup/local-state.ts';
+import { DataDirInUseError, DataDirLock } from '../../../host/node/fs/data-dir-lock.ts';
+import { keepOwnersIn, writeOwnedFile } from '../../../host/node/fs/owner.ts';
+import { type Lineage, pointText } from '../../../member/backup/index.ts';
+import { ageText } from '../../tool/age-text.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { fileProblem } from '../../tool/file-problem.ts';
+import { badArguments, type Command, flag } from '../command.ts';
+import { canAsk, isConfirmed } from '../confirm.ts';
 
 const POLL_MS = 100;
 

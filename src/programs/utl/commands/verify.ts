@@ -1,16 +1,16 @@
 /** `verify`: checks a stopped member's data, and reports what is damaged, where, and how to repair it. */
 
-import type { Progress } from '../../../base/platform/index.js';
-import { filesIn, SEGMENT_FILE } from '../../../host/data-dir/copies/files.js';
-import { folderFlagsOf } from '../../../host/data-dir/folder-flags.js';
-import { CommandError } from '../../tool/command-error.js';
-import type { Command } from '../command.js';
-import { FOLDER_FLAGS, lockFolders, type MemberFolders, memberFolders } from '../data-dir/folders.js';
-import { checkFormat } from '../output.js';
-import { checkDatabase, type DatabaseReport, type DatabaseState } from '../verify/check-database.js';
-import { checkLog, type LogReport } from '../verify/check-log.js';
-import type { Damage } from '../verify/damage.js';
-import { remedyFor } from '../verify/remedy.js';
+import type { Progress } from '../../../base/platform/index.ts';
+import { filesIn, SEGMENT_FILE } from '../../../host/data-dir/copies/files.ts';
+import { folderFlagsOf } from '../../../host/data-dir/folder-flags.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import type { Command } from '../command.ts';
+import { FOLDER_FLAGS, lockFolders, type MemberFolders, memberFolders } from '../data-dir/folders.ts';
+import { checkFormat } from '../output.ts';
+import { checkDatabase, type DatabaseReport, type DatabaseState } from '../verify/check-database.ts';
+import { checkLog, type LogReport } from '../verify/check-log.ts';
+import type { Damage } from '../verify/damage.ts';
+import { remedyFor } from '../verify/remedy.ts';
 
 interface Report {
   readonly isSound: boolean;

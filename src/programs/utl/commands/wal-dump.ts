@@ -1,15 +1,15 @@
 /** `wal dump`: the entries of a stopped member's log. */
 
 import { fstatSync } from 'node:fs';
-import { printable } from '../../../base/stdx/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { jsonText, objectJson } from '../../tool/json.js';
-import { exitForOutput, Output } from '../../tool/output.js';
-import { badArguments, type Call, type Command, flag } from '../command.js';
-import { FOLDER_FLAGS, lockFolders, memberFolders } from '../data-dir/folders.js';
-import { describeEntry, ENTRY_KINDS, type EntryDescription } from '../log/entry-description.js';
-import { FinalLog } from '../log/final-log.js';
-import { checkFormat } from '../output.js';
+import { printable } from '../../../base/stdx/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { jsonText, objectJson } from '../../tool/json.ts';
+import { exitForOutput, Output } from '../../tool/output.ts';
+import { badArguments, type Call, type Command, flag } from '../command.ts';
+import { FOLDER_FLAGS, lockFolders, memberFolders } from '../data-dir/folders.ts';
+import { describeEntry, ENTRY_KINDS, type EntryDescription } from '../log/entry-description.ts';
+import { FinalLog } from '../log/final-log.ts';
+import { checkFormat } from '../output.ts';
 
 export const walDump: Command = {
   operands: '--data-dir {data dir}',

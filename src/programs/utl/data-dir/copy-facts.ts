@@ -1,18 +1,18 @@
 /** What can be read from the files of a stopped member, or from one of its preserved data directories. */
 import { join } from 'node:path';
-import { makeFolder } from '../../../host/data-dir/copies/files.js';
-import { isPresent } from '../../../host/data-dir/takeover/layout.js';
-import { NodeDisk } from '../../../host/node/fs/disk.js';
+import { makeFolder } from '../../../host/data-dir/copies/files.ts';
+import { isPresent } from '../../../host/data-dir/takeover/layout.ts';
+import { NodeDisk } from '../../../host/node/fs/disk.ts';
 import {
   type CopyNote,
   INCARNATION_NAME,
   readIncarnation,
   writeIncarnation,
-} from '../../../member/lifecycle/index.js';
-import type { Identity } from '../../../store/state-machine/index.js';
-import type { Counter } from '../../tool/step-progress.js';
-import type { MemberFolders } from './folders.js';
-import { type IntactLog, readIntactLog, StoppedMember } from './stopped-member.js';
+} from '../../../member/lifecycle/index.ts';
+import type { Identity } from '../../../store/state-machine/index.ts';
+import type { Counter } from '../../tool/step-progress.ts';
+import type { MemberFolders } from './folders.ts';
+import { type IntactLog, readIntactLog, StoppedMember } from './stopped-member.ts';
 
 export type Position = Pick<CopyNote, 'clusterId' | 'memberId' | 'history' | 'index' | 'term'>;
 

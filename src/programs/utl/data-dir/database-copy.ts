@@ -1,14 +1,14 @@
 /** Backup scripts written for etcd copy the database file. This reads such a copy of `member/snap/db` as a snapshot. */
 import { rmSync } from 'node:fs';
-import type { LogSink } from '../../../base/platform/index.js';
-import { DamageError } from '../../../base/stdx/index.js';
-import { FileBoltSource } from '../../../host/node/fs/bolt-source.js';
-import { LmdbFileReader } from '../../../host/node/lmdb/reader.js';
-import { BoltFile } from '../../../store/bolt/index.js';
-import { readStatePoint } from '../../../store/state-machine/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { recordsOf } from './verified-records.js';
-import { writeSnapshotFile } from './write-snapshot.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { DamageError } from '../../../base/stdx/index.ts';
+import { FileBoltSource } from '../../../host/node/fs/bolt-source.ts';
+import { LmdbFileReader } from '../../../host/node/lmdb/reader.ts';
+import { BoltFile } from '../../../store/bolt/index.ts';
+import { readStatePoint } from '../../../store/state-machine/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { recordsOf } from './verified-records.ts';
+import { writeSnapshotFile } from './write-snapshot.ts';
 
 const ADVICE = '`quoinutl export FILE --data-dir DIR` creates a snapshot that includes the log';
 

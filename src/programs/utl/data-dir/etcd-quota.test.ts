@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mayOverfillEtcd, quotaForEtcd } from '../../../admin/doctor/index.js';
-import { BboltFill } from '../../../store/bolt/index.js';
-import { type EtcdQuota, etcdQuotaOf, etcdQuotaText } from './etcd-quota.js';
+import { mayOverfillEtcd, quotaForEtcd } from '../../../admin/doctor/index.ts';
+import { BboltFill } from '../../../store/bolt/index.ts';
+import { type EtcdQuota, etcdQuotaOf, etcdQuotaText } from './etcd-quota.ts';
 
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;

@@ -3,10 +3,10 @@
  * allows for every record twice, because a rewritten key keeps its old revision until a compaction. Later writes then
  * reuse the freed pages.
  */
-import { EMPTY_BYTES, Prng } from '../../../base/stdx/index.js';
-import { QUOTA_BYTES_DEFAULT, QUOTA_BYTES_RECOMMENDED_MAX } from '../../../member/server/index.js';
-import { BboltFill } from '../../../store/bolt/index.js';
-import { type BackendReader, TABLES } from '../../../store/mvcc/index.js';
+import { EMPTY_BYTES, Prng } from '../../../base/stdx/index.ts';
+import { QUOTA_BYTES_DEFAULT, QUOTA_BYTES_RECOMMENDED_MAX } from '../../../member/server/index.ts';
+import { BboltFill } from '../../../store/bolt/index.ts';
+import { type BackendReader, TABLES } from '../../../store/mvcc/index.ts';
 
 const MIB = 2 ** 20;
 /** etcd's `FillPercent` for revisions. The other buckets have bbolt's default, except in a defragmentation. */

@@ -1,28 +1,28 @@
 /** The reverse of an in-place migration from etcd: replaces Quoin's files by etcd's in the same directories. */
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { filesIn, makeFolder } from '../../../host/data-dir/copies/files.js';
-import { contentsOf, FILES, sideFilesOf } from '../../../host/data-dir/takeover/contents.js';
-import { requireBothParts } from '../../../host/data-dir/takeover/etcd-files.js';
-import { isFileProblem, twoLogsError } from '../../../host/data-dir/takeover/inspect.js';
-import { deleteKept, stepsToKeep } from '../../../host/data-dir/takeover/kept-files.js';
+import { filesIn, makeFolder } from '../../../host/data-dir/copies/files.ts';
+import { contentsOf, FILES, sideFilesOf } from '../../../host/data-dir/takeover/contents.ts';
+import { requireBothParts } from '../../../host/data-dir/takeover/etcd-files.ts';
+import { isFileProblem, twoLogsError } from '../../../host/data-dir/takeover/inspect.ts';
+import { deleteKept, stepsToKeep } from '../../../host/data-dir/takeover/kept-files.ts';
 import {
   isPresent,
   type Layout,
   namesIn,
   STAGED_DATABASE_NAME,
   STAGED_LOG_NAME,
-} from '../../../host/data-dir/takeover/layout.js';
+} from '../../../host/data-dir/takeover/layout.ts';
 import {
   decideSwitch,
   finishSwitch,
   removeIfEmpty,
   type Step,
-} from '../../../host/data-dir/takeover/switch.js';
-import { LOG_NOTE_NAME, settleSwitch } from '../../../host/data-dir/takeover/take-over.js';
-import { CommandError } from '../../tool/command-error.js';
-import type { Call } from '../command.js';
-import { lockFolders, type MemberFolders, memberFolders } from './folders.js';
+} from '../../../host/data-dir/takeover/switch.ts';
+import { LOG_NOTE_NAME, settleSwitch } from '../../../host/data-dir/takeover/take-over.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import type { Call } from '../command.ts';
+import { lockFolders, type MemberFolders, memberFolders } from './folders.ts';
 
 /** Writes etcd's files, synced, into two directories that exist. The member's directories are locked. */
 export type WriteEtcdFiles = (from: MemberFolders, snapDir: string, walDir: string) => Promise<void>;

@@ -5,7 +5,7 @@ import {
   type DiskFile,
   type DiskFileMode,
   type DiskOperation,
-} from '../../../base/platform/index.js';
+} from '../../../base/platform/index.ts';
 
 export class ReadOnlyDisk implements Disk {
   readonly #disk: Disk;

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
-import { DiskError } from '../../../base/platform/index.js';
-import { refuseUnfinishedRestore } from '../../../host/data-dir/backup/folders.js';
-import { restoreInto } from './restore-target.js';
+import { tempDir } from '../../../../tests/support/harness/temp-dir.ts';
+import { DiskError } from '../../../base/platform/index.ts';
+import { refuseUnfinishedRestore } from '../../../host/data-dir/backup/folders.ts';
+import { restoreInto } from './restore-target.ts';
 
 const MARK = 'data/member/restore.tmp';
 const INTERRUPTED = [`${MARK}/db`, 'data/member/snap/db', 'wal/prepare.tmp'];

@@ -3,25 +3,25 @@
  * Nothing is written to the data directory.
  */
 import { existsSync } from 'node:fs';
-import { DiskError } from '../../../base/platform/index.js';
-import { DamageError } from '../../../base/stdx/index.js';
-import { NODE_CRC32 } from '../../../host/node/checksum.js';
-import type { DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
-import { NodeDisk } from '../../../host/node/fs/disk.js';
-import { LmdbFileReader } from '../../../host/node/lmdb/reader.js';
-import { foreignLogText } from '../../../member/lifecycle/index.js';
-import type { EntryFormat } from '../../../member/server/index.js';
-import { type ConfState, type Entry, EntryKind } from '../../../raft/index.js';
-import { HeaderEncoder, ReplicatedRequestView, RequestKind } from '../../../rpc/wire/index.js';
-import { changedConfState } from '../../../store/formats/index.js';
-import { Cluster } from '../../../store/membership/index.js';
-import { type BackendReader, Store } from '../../../store/mvcc/index.js';
+import { DiskError } from '../../../base/platform/index.ts';
+import { DamageError } from '../../../base/stdx/index.ts';
+import { NODE_CRC32 } from '../../../host/node/checksum.ts';
+import type { DataDirLock } from '../../../host/node/fs/data-dir-lock.ts';
+import { NodeDisk } from '../../../host/node/fs/disk.ts';
+import { LmdbFileReader } from '../../../host/node/lmdb/reader.ts';
+import { foreignLogText } from '../../../member/lifecycle/index.ts';
+import type { EntryFormat } from '../../../member/server/index.ts';
+import { type ConfState, type Entry, EntryKind } from '../../../raft/index.ts';
+import { HeaderEncoder, ReplicatedRequestView, RequestKind } from '../../../rpc/wire/index.ts';
+import { changedConfState } from '../../../store/formats/index.ts';
+import { Cluster } from '../../../store/membership/index.ts';
+import { type BackendReader, Store } from '../../../store/mvcc/index.ts';
 import {
   readIdentity,
   readStampedState,
   readStatePoint,
   StateMachine,
-} from '../../../store/state-machine/index.js';
+} from '../../../store/state-machine/index.ts';
 import {
   CorruptWalError,
   MemoryBackend,
@@ -29,14 +29,14 @@ import {
   type Replay,
   recoverWal,
   Wal,
-} from '../../../store/storage/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { type Counter, countedStep } from '../../tool/step-progress.js';
-import type { Call } from '../command.js';
-import { entryFormatOf } from '../log/entry-format.js';
-import { lockFolders, type MemberFolders } from './folders.js';
-import { ReadOnlyDisk } from './read-only-disk.js';
-import { recordsOf } from './verified-records.js';
+} from '../../../store/storage/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { type Counter, countedStep } from '../../tool/step-progress.ts';
+import type { Call } from '../command.ts';
+import { entryFormatOf } from '../log/entry-format.ts';
+import { lockFolders, type MemberFolders } from './folders.ts';
+import { ReadOnlyDisk } from './read-only-disk.ts';
+import { recordsOf } from './verified-records.ts';
 
 /**
  * Which entries of the log count: those that are known to be committed, all (as if the member had been elected), or none,

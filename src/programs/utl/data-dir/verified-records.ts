@@ -1,7 +1,7 @@
-import { NODE_CRC32 } from '../../../host/node/checksum.js';
-import type { LmdbFileReader } from '../../../host/node/lmdb/reader.js';
-import type { BackendReader } from '../../../store/mvcc/index.js';
-import { verifiedView } from '../../../store/storage/index.js';
+import { NODE_CRC32 } from '../../../host/node/checksum.ts';
+import type { LmdbFileReader } from '../../../host/node/lmdb/reader.ts';
+import type { BackendReader } from '../../../store/mvcc/index.ts';
+import { verifiedView } from '../../../store/storage/index.ts';
 
 /** The records of a database file as the store wrote them. This and every read throw DamageError if it is damaged. */
 export function recordsOf(file: LmdbFileReader): BackendReader {

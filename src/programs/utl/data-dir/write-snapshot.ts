@@ -1,14 +1,14 @@
 /** Writes the state to an etcd snapshot file. The file appears complete or not at all. */
 import { createHash } from 'node:crypto';
 import { closeSync, rmSync, writeSync } from 'node:fs';
-import type { LogSink } from '../../../base/platform/index.js';
-import { createFile } from '../../../host/node/fs/owner.js';
-import { publish } from '../../../host/node/fs/publish.js';
-import { SnapshotFileWriter } from '../../../store/formats/index.js';
-import type { BackendReader } from '../../../store/mvcc/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { fileProblem } from '../../tool/file-problem.js';
-import { countedStep } from '../../tool/step-progress.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import { createFile } from '../../../host/node/fs/owner.ts';
+import { publish } from '../../../host/node/fs/publish.ts';
+import { SnapshotFileWriter } from '../../../store/formats/index.ts';
+import type { BackendReader } from '../../../store/mvcc/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { fileProblem } from '../../tool/file-problem.ts';
+import { countedStep } from '../../tool/step-progress.ts';
 
 const RECORDS_PER_STEP = 10_000;
 const BYTES_PER_STEP = 4 * 1024 * 1024;

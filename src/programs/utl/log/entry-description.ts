@@ -1,7 +1,7 @@
 /** Entries of the log for people, and as JSON. Passwords and tokens are left out of both. */
 
-import type { EntryFormat } from '../../../member/server/index.js';
-import { type ConfChange, type ConfChangeStep, type Entry, EntryKind } from '../../../raft/index.js';
+import type { EntryFormat } from '../../../member/server/index.ts';
+import { type ConfChange, type ConfChangeStep, type Entry, EntryKind } from '../../../raft/index.ts';
 import {
   AlarmRequest,
   AuthDisableRequest,
@@ -34,9 +34,9 @@ import {
   StateHash,
   TokenIssue,
   TxnRequest,
-} from '../../../rpc/wire/index.js';
-import { goQuoted } from '../../tool/go-text.js';
-import { jsonText, messageJson, objectJson } from '../../tool/json.js';
+} from '../../../rpc/wire/index.ts';
+import { goQuoted } from '../../tool/go-text.ts';
+import { jsonText, messageJson, objectJson } from '../../tool/json.ts';
 
 export interface EntryDescription {
   readonly index: number;

@@ -2,15 +2,15 @@
  * The entries of a log that no later leader has replaced, up to any damage. Only the end of a log says which these are and
  * which format they have, so the log is read twice instead of being held in memory.
  */
-import { DiskError, type Progress } from '../../../base/platform/index.js';
-import { NODE_CRC32 } from '../../../host/node/checksum.js';
-import { NodeDisk } from '../../../host/node/fs/disk.js';
-import type { EntryFormat } from '../../../member/server/index.js';
-import type { Entry } from '../../../raft/index.js';
-import { CorruptWalError } from '../../../store/storage/index.js';
-import { type FrameVisitor, scanWal } from '../../../store/storage/wal/recovery.js';
-import { ReadOnlyDisk } from '../data-dir/read-only-disk.js';
-import { LogFormat } from './entry-format.js';
+import { DiskError, type Progress } from '../../../base/platform/index.ts';
+import { NODE_CRC32 } from '../../../host/node/checksum.ts';
+import { NodeDisk } from '../../../host/node/fs/disk.ts';
+import type { EntryFormat } from '../../../member/server/index.ts';
+import type { Entry } from '../../../raft/index.ts';
+import { CorruptWalError } from '../../../store/storage/index.ts';
+import { type FrameVisitor, scanWal } from '../../../store/storage/wal/recovery.ts';
+import { ReadOnlyDisk } from '../data-dir/read-only-disk.ts';
+import { LogFormat } from './entry-format.ts';
 
 /** A frame that replaces the earlier entries from `index` on. */
 interface Rewind {

@@ -1,10 +1,10 @@
 /** Tells intact records from damaged ones, and corrects those in which one bit has flipped. */
 
-import { readUint32LE } from '../../../base/stdx/index.js';
-import { NODE_CRC32 } from '../../../host/node/checksum.js';
-import type { Table } from '../../../store/mvcc/index.js';
-import { RecordChecksums, TRAILER_BYTES } from '../../../store/storage/backend/integrity/record-checksums.js';
-import type { PageRecord } from './pages.js';
+import { readUint32LE } from '../../../base/stdx/index.ts';
+import { NODE_CRC32 } from '../../../host/node/checksum.ts';
+import type { Table } from '../../../store/mvcc/index.ts';
+import { RecordChecksums, TRAILER_BYTES } from '../../../store/storage/backend/integrity/record-checksums.ts';
+import type { PageRecord } from './pages.ts';
 
 export interface CheckedRecord extends PageRecord {
   /** If true, the key or the value differs from the bytes in the file. */

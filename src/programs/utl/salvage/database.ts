@@ -1,13 +1,13 @@
 /** What is left of a damaged database, as records that a store can be built from. */
 
-import { compareBytes, decodeLatin1 } from '../../../base/stdx/index.js';
-import { type BackendReader, mainOfRevisionKey, type Table } from '../../../store/mvcc/index.js';
-import { readStatePoint } from '../../../store/state-machine/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { type SalvagedKeys, salvageKeys } from './key-table.js';
-import { type DamagedFile, HOLE, type Roots } from './pages.js';
-import { type Revision, storedKeyOf } from './revisions.js';
-import { type SalvagedTable, type SmallTable, salvageMeta, salvageTable } from './small-tables.js';
+import { compareBytes, decodeLatin1 } from '../../../base/stdx/index.ts';
+import { type BackendReader, mainOfRevisionKey, type Table } from '../../../store/mvcc/index.ts';
+import { readStatePoint } from '../../../store/state-machine/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { type SalvagedKeys, salvageKeys } from './key-table.ts';
+import { type DamagedFile, HOLE, type Roots } from './pages.ts';
+import { type Revision, storedKeyOf } from './revisions.ts';
+import { type SalvagedTable, type SmallTable, salvageMeta, salvageTable } from './small-tables.ts';
 
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 

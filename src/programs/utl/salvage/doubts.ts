@@ -1,15 +1,15 @@
 /** The keys whose values in a salvaged state cannot be vouched for, and how log entries change that. */
 
-import { decodeLatin1, MalformedError } from '../../../base/stdx/index.js';
-import type { EntryFormat } from '../../../member/server/index.js';
-import { type Entry, EntryKind } from '../../../raft/index.js';
+import { decodeLatin1, MalformedError } from '../../../base/stdx/index.ts';
+import type { EntryFormat } from '../../../member/server/index.ts';
+import { type Entry, EntryKind } from '../../../raft/index.ts';
 import {
   DeleteRangeRequest,
   PutRequest,
   ReplicatedRequestView,
   RequestKind,
   TxnRequest,
-} from '../../../rpc/wire/index.js';
+} from '../../../rpc/wire/index.ts';
 
 interface Write {
   readonly key: Uint8Array;

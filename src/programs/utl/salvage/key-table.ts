@@ -3,13 +3,13 @@
  * missing may have changed or deleted any older key, unless we can tell which key it belonged to.
  */
 
-import { ByteWriter, compareBytes } from '../../../base/stdx/index.js';
-import type { Tally } from '../../../store/mvcc/index.js';
-import { TRAILER_BYTES } from '../../../store/storage/backend/integrity/record-checksums.js';
-import { checkedRecord, intactRecord } from './checksums.js';
-import { type DamagedFile, HOLE, type PageRecord, type Roots } from './pages.js';
-import { comparePlaces, END, type Place, type Revision, revisionsIn, tallyOf } from './revisions.js';
-import { isSameTally } from './small-tables.js';
+import { ByteWriter, compareBytes } from '../../../base/stdx/index.ts';
+import type { Tally } from '../../../store/mvcc/index.ts';
+import { TRAILER_BYTES } from '../../../store/storage/backend/integrity/record-checksums.ts';
+import { checkedRecord, intactRecord } from './checksums.ts';
+import { type DamagedFile, HOLE, type PageRecord, type Roots } from './pages.ts';
+import { comparePlaces, END, type Place, type Revision, revisionsIn, tallyOf } from './revisions.ts';
+import { isSameTally } from './small-tables.ts';
 
 export interface KeyTableFacts {
   /** Undefined if the manifest is lost. */

@@ -1,7 +1,7 @@
 /** Reads an lmdb file that may be damaged anywhere (`node/lmdb/layout.ts`). Nothing that it returns is verified. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { decodeLatin1, readUint16LE, readUint32LE, readUint64LE } from '../../../base/stdx/index.js';
-import { isLmdbFileStart } from '../../../host/node/lmdb/check.js';
+import { decodeLatin1, readUint16LE, readUint32LE, readUint64LE } from '../../../base/stdx/index.ts';
+import { isLmdbFileStart } from '../../../host/node/lmdb/check.ts';
 import {
   KEY_BYTES_AT,
   MAIN_TREE_AT,
@@ -16,9 +16,9 @@ import {
   PageFlag,
   TRANSACTION_AT,
   TREE_BYTES,
-} from '../../../host/node/lmdb/layout.js';
-import { type LmdbTree, treeAt } from '../../../host/node/lmdb/trees.js';
-import type { Counter } from '../../tool/step-progress.js';
+} from '../../../host/node/lmdb/layout.ts';
+import { type LmdbTree, treeAt } from '../../../host/node/lmdb/trees.ts';
+import type { Counter } from '../../tool/step-progress.ts';
 
 export interface PageRecord {
   readonly key: Uint8Array;

@@ -1,6 +1,6 @@
 /** The records of the `key` table, unpacked. Their values stay in the file. */
 
-import { ByteReader, decodeLatin1, MalformedError } from '../../../base/stdx/index.js';
+import { ByteReader, decodeLatin1, MalformedError } from '../../../base/stdx/index.ts';
 import {
   isRevisionKey,
   KeyValueFields,
@@ -11,9 +11,9 @@ import {
   subOfRevisionKey,
   Tally,
   TOMBSTONE_KEY_BYTES,
-} from '../../../store/mvcc/index.js';
-import { isPackKey, PackCursor } from '../../../store/storage/backend/packs/pack.js';
-import type { CheckedRecord } from './checksums.js';
+} from '../../../store/mvcc/index.ts';
+import { isPackKey, PackCursor } from '../../../store/storage/backend/packs/pack.ts';
+import type { CheckedRecord } from './checksums.ts';
 
 export interface Place {
   readonly main: number;

@@ -1,21 +1,21 @@
 /** Builds the best state that a damaged member's database and log allow, and says where it may be wrong. Changes no file. */
 
-import type { Progress } from '../../../base/platform/index.js';
-import { decodeLatin1, EMPTY_BYTES, encodeUtf8 } from '../../../base/stdx/index.js';
-import { isPresent } from '../../../host/data-dir/takeover/layout.js';
-import { type Entry, EntryKind } from '../../../raft/index.js';
-import { LeaseRecord } from '../../../rpc/wire/index.js';
-import { raiseRevision } from '../../../store/formats/index.js';
-import type { BackendReader } from '../../../store/mvcc/index.js';
-import { MemoryBackend, OverlayBackend, type Replay } from '../../../store/storage/index.js';
-import { CommandError } from '../../tool/command-error.js';
-import { type Counter, countedStep } from '../../tool/step-progress.js';
-import type { MemberFolders } from '../data-dir/folders.js';
-import { type IntactLog, readIntactLog, refuseForeignLog, restoreState } from '../data-dir/stopped-member.js';
-import { entryFormatOf } from '../log/entry-format.js';
-import { SalvagedDatabase } from './database.js';
-import { Doubts } from './doubts.js';
-import { DamagedFile } from './pages.js';
+import type { Progress } from '../../../base/platform/index.ts';
+import { decodeLatin1, EMPTY_BYTES, encodeUtf8 } from '../../../base/stdx/index.ts';
+import { isPresent } from '../../../host/data-dir/takeover/layout.ts';
+import { type Entry, EntryKind } from '../../../raft/index.ts';
+import { LeaseRecord } from '../../../rpc/wire/index.ts';
+import { raiseRevision } from '../../../store/formats/index.ts';
+import type { BackendReader } from '../../../store/mvcc/index.ts';
+import { MemoryBackend, OverlayBackend, type Replay } from '../../../store/storage/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
+import { type Counter, countedStep } from '../../tool/step-progress.ts';
+import type { MemberFolders } from '../data-dir/folders.ts';
+import { type IntactLog, readIntactLog, refuseForeignLog, restoreState } from '../data-dir/stopped-member.ts';
+import { entryFormatOf } from '../log/entry-format.ts';
+import { SalvagedDatabase } from './database.ts';
+import { Doubts } from './doubts.ts';
+import { DamagedFile } from './pages.ts';
 
 export interface SalvageOptions {
   readonly entries: 'committed' | 'all';

@@ -1,10 +1,10 @@
 /** Salvages the tables other than `key`. Their records change in place, so only the manifest shows that one is current. */
 
-import { decodeLatin1 } from '../../../base/stdx/index.js';
-import { type Table, Tally } from '../../../store/mvcc/index.js';
-import { MANIFEST_KEY, Manifest } from '../../../store/storage/backend/integrity/manifest.js';
-import { CHECKSUMS, type CheckedRecord, checkedRecord, intactRecord } from './checksums.js';
-import { type DamagedFile, HOLE, type Roots } from './pages.js';
+import { decodeLatin1 } from '../../../base/stdx/index.ts';
+import { type Table, Tally } from '../../../store/mvcc/index.ts';
+import { MANIFEST_KEY, Manifest } from '../../../store/storage/backend/integrity/manifest.ts';
+import { CHECKSUMS, type CheckedRecord, checkedRecord, intactRecord } from './checksums.ts';
+import { type DamagedFile, HOLE, type Roots } from './pages.ts';
 
 export type SmallTable = Exclude<Table, 'key'>;
 

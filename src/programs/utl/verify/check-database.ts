@@ -4,25 +4,25 @@
  */
 
 import { existsSync } from 'node:fs';
-import type { Progress } from '../../../base/platform/index.js';
+import type { Progress } from '../../../base/platform/index.ts';
 import {
   DamageError,
   decodeUtf8,
   EMPTY_BYTES,
   equalBytes,
   MalformedError,
-} from '../../../base/stdx/index.js';
-import { CorruptBackendError } from '../../../host/node/lmdb/check.js';
-import { LmdbFileReader } from '../../../host/node/lmdb/reader.js';
-import { AlarmMember, LeaseRecord, Member, Role, User } from '../../../rpc/wire/index.js';
-import { Cluster } from '../../../store/membership/index.js';
+} from '../../../base/stdx/index.ts';
+import { CorruptBackendError } from '../../../host/node/lmdb/check.ts';
+import { LmdbFileReader } from '../../../host/node/lmdb/reader.ts';
+import { AlarmMember, LeaseRecord, Member, Role, User } from '../../../rpc/wire/index.ts';
+import { Cluster } from '../../../store/membership/index.ts';
 import {
   type BackendReader,
   Store,
   type StoreBuilder,
   TABLES,
   type Table,
-} from '../../../store/mvcc/index.js';
+} from '../../../store/mvcc/index.ts';
 import {
   LONG_ROLES_KEY,
   LONG_USERS_KEY,
@@ -31,10 +31,10 @@ import {
   readStampedState,
   readStatePoint,
   unpackRecords,
-} from '../../../store/state-machine/index.js';
-import { OverlayBackend } from '../../../store/storage/index.js';
-import { recordsOf } from '../data-dir/verified-records.js';
-import { DAMAGES_MAX, type Damage } from './damage.js';
+} from '../../../store/state-machine/index.ts';
+import { OverlayBackend } from '../../../store/storage/index.ts';
+import { recordsOf } from '../data-dir/verified-records.ts';
+import { DAMAGES_MAX, type Damage } from './damage.ts';
 
 export interface DatabaseReport {
   readonly damages: readonly Damage[];

@@ -1,18 +1,18 @@
 /** Checks a log: each frame's checksum and position, and each entry's encoding. */
 
-import type { Progress } from '../../../base/platform/index.js';
-import { DiskError } from '../../../base/platform/index.js';
-import { MalformedError } from '../../../base/stdx/index.js';
-import { NODE_CRC32 } from '../../../host/node/checksum.js';
-import { NodeDisk } from '../../../host/node/fs/disk.js';
-import type { EntryFormat } from '../../../member/server/index.js';
-import type { Entry } from '../../../raft/index.js';
-import { CorruptWalError } from '../../../store/storage/index.js';
-import { type Recovery, recoverWal } from '../../../store/storage/wal/recovery.js';
-import { ReadOnlyDisk } from '../data-dir/read-only-disk.js';
-import { describeEntry } from '../log/entry-description.js';
-import { LogFormat } from '../log/entry-format.js';
-import { DAMAGES_MAX, type Damage } from './damage.js';
+import type { Progress } from '../../../base/platform/index.ts';
+import { DiskError } from '../../../base/platform/index.ts';
+import { MalformedError } from '../../../base/stdx/index.ts';
+import { NODE_CRC32 } from '../../../host/node/checksum.ts';
+import { NodeDisk } from '../../../host/node/fs/disk.ts';
+import type { EntryFormat } from '../../../member/server/index.ts';
+import type { Entry } from '../../../raft/index.ts';
+import { CorruptWalError } from '../../../store/storage/index.ts';
+import { type Recovery, recoverWal } from '../../../store/storage/wal/recovery.ts';
+import { ReadOnlyDisk } from '../data-dir/read-only-disk.ts';
+import { describeEntry } from '../log/entry-description.ts';
+import { LogFormat } from '../log/entry-format.ts';
+import { DAMAGES_MAX, type Damage } from './damage.ts';
 
 export interface LogReport {
   /** Undefined if it is damaged. */

@@ -1,5 +1,5 @@
 /** The remedy for damage depends on what is still intact. */
-import type { Damage } from './damage.js';
+import type { Damage } from './damage.ts';
 
 export interface Situation {
   /** Undefined if no readable data gives the count. */

@@ -1,7 +1,7 @@
 /** Reports the events of a server call to the counters, to the log of slow calls, and to its trace. */
-import type { Clock } from '../../../base/platform/index.js';
-import { Status } from '../../../base/stdx/index.js';
-import type { GrpcServerCall } from './server-call.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { Status } from '../../../base/stdx/index.ts';
+import type { GrpcServerCall } from './server-call.ts';
 
 /** As in etcd, a unary call starts once its request has arrived. One that ends before that is not counted. */
 export function countStart(call: GrpcServerCall, clock: Clock): void {

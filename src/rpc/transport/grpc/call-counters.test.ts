@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { grpcMessage } from '../../../../tests/support/fixtures/transport/raw-peer.js';
-import { ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.js';
-import { Status } from '../../../base/stdx/index.js';
-import { CallCounters, type MethodCounters } from './call-counters.js';
-import { CLIENT_VERSIONS_MAX } from './limits.js';
+import { grpcMessage } from '../../../../tests/support/fixtures/transport/raw-peer.ts';
+import { ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.ts';
+import { Status } from '../../../base/stdx/index.ts';
+import { CallCounters, type MethodCounters } from './call-counters.ts';
+import { CLIENT_VERSIONS_MAX } from './limits.ts';
 
 const HELLO = Uint8Array.of(104, 105);
 

@@ -2,9 +2,9 @@
  * A server's counters of its calls: one object for each method, reached from the parsed request head, so that a call
  * costs a few increments and no look-up. The metrics read them.
  */
-import { BucketHistogram, Status } from '../../../base/stdx/index.js';
-import { CallTimes } from './call-times.js';
-import { CLIENT_VERSION_CHARACTERS_MAX, CLIENT_VERSIONS_MAX } from './limits.js';
+import { BucketHistogram, Status } from '../../../base/stdx/index.ts';
+import { CallTimes } from './call-times.ts';
+import { CLIENT_VERSION_CHARACTERS_MAX, CLIENT_VERSIONS_MAX } from './limits.ts';
 
 /** Status codes are 0 to 16. */
 const STATUS_CODES = 17;

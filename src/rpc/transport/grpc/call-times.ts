@@ -2,7 +2,7 @@
  * The durations of a method's unary calls. Reading the clock twice would cost more than some calls do, so it
  * is read once per event-loop iteration. Calls that begin and end in one iteration share its duration evenly.
  */
-import { BucketHistogram, exponentialBounds } from '../../../base/stdx/index.js';
+import { BucketHistogram, exponentialBounds } from '../../../base/stdx/index.ts';
 
 /** etcd's bounds. */
 const CALL_SECONDS = exponentialBounds(0.001, 2, 14);

@@ -1,5 +1,5 @@
-import type { PhaseRecorder } from '../../../base/platform/index.js';
-import type { Piece } from '../../../base/stdx/index.js';
+import type { PhaseRecorder } from '../../../base/platform/index.ts';
+import type { Piece } from '../../../base/stdx/index.ts';
 
 /** The connection of a call. Its calls have the same object. */
 export interface CallSource {

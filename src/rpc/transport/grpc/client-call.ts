@@ -1,7 +1,7 @@
 /** One RPC on the client: the stream and its call in one object. Unary calls and streams differ in their callbacks. */
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { Http2Stream } from '../http2/stream.js';
-import type { MessageAssembler } from './message-assembler.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { Http2Stream } from '../http2/stream.ts';
+import type { MessageAssembler } from './message-assembler.ts';
 
 /** `message[start, end)` is the response when `status` is 0; the receiver may keep the bytes. */
 export type UnaryDone = (

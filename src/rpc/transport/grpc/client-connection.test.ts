@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { Pair } from '../../../../tests/support/fixtures/transport/connection-pair.js';
-import { MemoryStream, settle } from '../../../../tests/support/fixtures/transport/memory-stream.js';
-import { frame, RawPeer, uint32 } from '../../../../tests/support/fixtures/transport/raw-peer.js';
-import { encodeUtf8, equalBytes, Prng } from '../../../base/stdx/index.js';
-import { Flag, FrameType } from '../http2/frame.js';
-import { ClientConnection } from './client-connection.js';
-import { RESET_WAIT_MS } from './limits.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { Pair } from '../../../../tests/support/fixtures/transport/connection-pair.ts';
+import { MemoryStream, settle } from '../../../../tests/support/fixtures/transport/memory-stream.ts';
+import { frame, RawPeer, uint32 } from '../../../../tests/support/fixtures/transport/raw-peer.ts';
+import { encodeUtf8, equalBytes, Prng } from '../../../base/stdx/index.ts';
+import { Flag, FrameType } from '../http2/frame.ts';
+import { ClientConnection } from './client-connection.ts';
+import { RESET_WAIT_MS } from './limits.ts';
 
 const HELLO = encodeUtf8('hello');
 

@@ -1,14 +1,14 @@
 /** The public interface of a client connection. */
-import type { ByteStream } from '../../../base/platform/index.js';
-import { Http2Connection } from '../http2/connection.js';
-import { FlushQueue } from '../http2/flush-queue.js';
-import { Keepalive } from '../http2/keepalive.js';
-import { FAR_STREAM_WINDOW_BYTES } from '../http2/limits.js';
-import type { ClientCall, ClientStream, GrpcClientCall, UnaryDone } from './client-call.js';
-import { ClientHost } from './client-host.js';
-import type { ClientOptions } from './client-options.js';
-import type { Metadata } from './metadata.js';
-import type { ResponseHead } from './response-head.js';
+import type { ByteStream } from '../../../base/platform/index.ts';
+import { Http2Connection } from '../http2/connection.ts';
+import { FlushQueue } from '../http2/flush-queue.ts';
+import { Keepalive } from '../http2/keepalive.ts';
+import { FAR_STREAM_WINDOW_BYTES } from '../http2/limits.ts';
+import type { ClientCall, ClientStream, GrpcClientCall, UnaryDone } from './client-call.ts';
+import { ClientHost } from './client-host.ts';
+import type { ClientOptions } from './client-options.ts';
+import type { Metadata } from './metadata.ts';
+import type { ResponseHead } from './response-head.ts';
 
 const KEEPALIVE_PING = 0x6b656570;
 

@@ -4,23 +4,23 @@
  * the input buffer. Calls above the server's stream limit wait here, with their messages in their queues.
  */
 
-import { readUint32BE, Status } from '../../../base/stdx/index.js';
-import type { Http2Connection } from '../http2/connection.js';
-import type { ConnectionHost } from '../http2/connection-host.js';
-import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from '../http2/frame.js';
-import type { HeaderField } from '../http2/hpack-table.js';
-import { FAR_STREAM_WINDOW_BYTES, WINDOW_BYTES_LIMIT } from '../http2/limits.js';
-import { MESSAGE_PREFIX_BYTES, putMessage } from '../http2/sender.js';
-import { CallKind, type ClientCallOwner, GrpcClientCall, type UnaryDone } from './client-call.js';
-import type { ClientOptions } from './client-options.js';
-import { Deadlines } from './deadlines.js';
-import { EXPECTED_BYTES_MAX, WAITING_CALLS_MAX } from './limits.js';
-import { Assembly, MessageAssembler } from './message-assembler.js';
-import type { Metadata } from './metadata.js';
-import { RequestBlocks } from './request-blocks.js';
-import { statusOfReset } from './reset-status.js';
-import { parseResponseHead, type ResponseHead, statusOfHttp } from './response-head.js';
-import { hasRoomFor, WaitingCalls } from './waiting-calls.js';
+import { readUint32BE, Status } from '../../../base/stdx/index.ts';
+import type { Http2Connection } from '../http2/connection.ts';
+import type { ConnectionHost } from '../http2/connection-host.ts';
+import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from '../http2/frame.ts';
+import type { HeaderField } from '../http2/hpack-table.ts';
+import { FAR_STREAM_WINDOW_BYTES, WINDOW_BYTES_LIMIT } from '../http2/limits.ts';
+import { MESSAGE_PREFIX_BYTES, putMessage } from '../http2/sender.ts';
+import { CallKind, type ClientCallOwner, GrpcClientCall, type UnaryDone } from './client-call.ts';
+import type { ClientOptions } from './client-options.ts';
+import { Deadlines } from './deadlines.ts';
+import { EXPECTED_BYTES_MAX, WAITING_CALLS_MAX } from './limits.ts';
+import { Assembly, MessageAssembler } from './message-assembler.ts';
+import type { Metadata } from './metadata.ts';
+import { RequestBlocks } from './request-blocks.ts';
+import { statusOfReset } from './reset-status.ts';
+import { parseResponseHead, type ResponseHead, statusOfHttp } from './response-head.ts';
+import { hasRoomFor, WaitingCalls } from './waiting-calls.ts';
 
 const NO_METADATA: Metadata = [];
 

@@ -1,7 +1,7 @@
 /** Options of a client connection. */
-import type { Clock } from '../../../base/platform/index.js';
-import type { FlushQueue } from '../http2/flush-queue.js';
-import type { KeepaliveOptions } from '../http2/keepalive.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import type { FlushQueue } from '../http2/flush-queue.ts';
+import type { KeepaliveOptions } from '../http2/keepalive.ts';
 
 export interface ClientOptions {
   readonly clock: Clock;

@@ -1,15 +1,15 @@
 /** A server connection as the services and the count of unsent bytes see it. */
-import type { Http2Connection } from '../http2/connection.js';
-import { writeRaw } from '../http2/control-frames.js';
-import { ErrorCode } from '../http2/frame.js';
-import { streamLimitFrame } from '../http2/settings.js';
-import type { StreamLimit } from '../http2/stream-limit.js';
-import type { Outlet, UnsentBytes } from '../unsent-bytes.js';
-import type { CallSource } from './call.js';
-import type { RequestHead } from './request-head.js';
-import type { GrpcServerCall } from './server-call.js';
-import type { ServerOptions } from './server-options.js';
-import { WriteBacklog } from './write-backlog.js';
+import type { Http2Connection } from '../http2/connection.ts';
+import { writeRaw } from '../http2/control-frames.ts';
+import { ErrorCode } from '../http2/frame.ts';
+import { streamLimitFrame } from '../http2/settings.ts';
+import type { StreamLimit } from '../http2/stream-limit.ts';
+import type { Outlet, UnsentBytes } from '../unsent-bytes.ts';
+import type { CallSource } from './call.ts';
+import type { RequestHead } from './request-head.ts';
+import type { GrpcServerCall } from './server-call.ts';
+import type { ServerOptions } from './server-options.ts';
+import { WriteBacklog } from './write-backlog.ts';
 
 /** Shorter responses that need not wait are not reported. The connection's own buffer limits them. */
 const REPORTED_BYTES_MIN = 16_384;

@@ -3,8 +3,8 @@
  * armed; when it fires, the calls are looked through and it is armed for the earliest left. A call that ends in time,
  * as nearly all do, costs a comparison.
  */
-import type { Clock, Timer } from '../../../base/platform/index.js';
-import { DEADLINE_SCAN_MS } from './limits.js';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
+import { DEADLINE_SCAN_MS } from './limits.ts';
 
 export interface DeadlineCall {
   /** On the clock of `now`; Infinity without one. */

@@ -3,10 +3,10 @@
  * flow-control credit is withheld, and calls that are about to build a large response. A client that does not
  * read therefore cannot make us hold more than it has already requested.
  */
-import type { Http2Connection } from '../http2/connection.js';
-import { UNSENT_BYTES_MAX } from '../http2/limits.js';
-import type { RequestHead } from './request-head.js';
-import type { GrpcServerCall } from './server-call.js';
+import type { Http2Connection } from '../http2/connection.ts';
+import { UNSENT_BYTES_MAX } from '../http2/limits.ts';
+import type { RequestHead } from './request-head.ts';
+import type { GrpcServerCall } from './server-call.ts';
 
 interface ParkedRequest {
   readonly call: GrpcServerCall;

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { Pair } from '../../../../tests/support/fixtures/transport/connection-pair.js';
-import { grpcMessage } from '../../../../tests/support/fixtures/transport/raw-peer.js';
-import { ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.js';
-import { Intake } from '../intake.js';
-import { MessageAssembler } from './message-assembler.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { Pair } from '../../../../tests/support/fixtures/transport/connection-pair.ts';
+import { grpcMessage } from '../../../../tests/support/fixtures/transport/raw-peer.ts';
+import { ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.ts';
+import { Intake } from '../intake.ts';
+import { MessageAssembler } from './message-assembler.ts';
 
 const MB = 1_000_000;
 const LATER = '/test.Echo/Later';

@@ -4,15 +4,15 @@
  * would fill with the halves of messages. Instead the window of all streams is narrowed, and opened for those whose
  * message is granted.
  */
-import { copyOf } from '../../../base/stdx/index.js';
-import type { Http2Connection } from '../http2/connection.js';
-import { type Claim, type Intake, UNGRANTED_MESSAGE_BYTES_MAX } from '../intake.js';
-import { countRefused } from './call-accounting.js';
-import { GRANTED_AHEAD_BYTES } from './limits.js';
-import { type EncodingError, inflateMessage, isTooLarge } from './message-encoding.js';
-import type { RequestHead } from './request-head.js';
-import type { GrpcServerCall } from './server-call.js';
-import { assemblyBytesMaxOf, type ServerOptions } from './server-options.js';
+import { copyOf } from '../../../base/stdx/index.ts';
+import type { Http2Connection } from '../http2/connection.ts';
+import { type Claim, type Intake, UNGRANTED_MESSAGE_BYTES_MAX } from '../intake.ts';
+import { countRefused } from './call-accounting.ts';
+import { GRANTED_AHEAD_BYTES } from './limits.ts';
+import { type EncodingError, inflateMessage, isTooLarge } from './message-encoding.ts';
+import type { RequestHead } from './request-head.ts';
+import type { GrpcServerCall } from './server-call.ts';
+import { assemblyBytesMaxOf, type ServerOptions } from './server-options.ts';
 
 /** The credit that a call gets without a grant, however small the window of its connection's streams is. */
 const INVITED_BYTES_MAX = 2 * UNGRANTED_MESSAGE_BYTES_MAX;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { frame, type RawFrame, uint32 } from '../../../../tests/support/fixtures/transport/raw-peer.js';
-import { resets, ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.js';
-import { Flag, FrameType } from '../http2/frame.js';
-import { STREAM_WINDOW_BYTES, UNSENT_BYTES_MAX } from '../http2/limits.js';
-import type { HttpCall } from './http-call.js';
+import { frame, type RawFrame, uint32 } from '../../../../tests/support/fixtures/transport/raw-peer.ts';
+import { resets, ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.ts';
+import { Flag, FrameType } from '../http2/frame.ts';
+import { STREAM_WINDOW_BYTES, UNSENT_BYTES_MAX } from '../http2/limits.ts';
+import type { HttpCall } from './http-call.ts';
 
 const GET: readonly (readonly [string, string])[] = [
   [':method', 'GET'],

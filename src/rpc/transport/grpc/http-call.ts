@@ -2,12 +2,12 @@
  * A plain HTTP request on a connection that also serves gRPC. This happens over TLS, where clients negotiate
  * HTTP/2 for any kind of request. The request and response bodies have no gRPC message prefix.
  */
-import type { HeaderField } from '../http2/hpack-table.js';
-import { UNGRANTED_MESSAGE_BYTES_MAX } from '../intake.js';
-import type { Outlet } from '../unsent-bytes.js';
-import type { CallSource } from './call.js';
-import type { RequestHead } from './request-head.js';
-import { GrpcServerCall, type ServerCallOwner } from './server-call.js';
+import type { HeaderField } from '../http2/hpack-table.ts';
+import { UNGRANTED_MESSAGE_BYTES_MAX } from '../intake.ts';
+import type { Outlet } from '../unsent-bytes.ts';
+import type { CallSource } from './call.ts';
+import type { RequestHead } from './request-head.ts';
+import { GrpcServerCall, type ServerCallOwner } from './server-call.ts';
 
 /** A request of plain HTTP as its handler sees it. */
 export interface HttpCall {

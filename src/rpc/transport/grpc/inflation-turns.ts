@@ -2,8 +2,8 @@
  * Spreads the compressed messages of all connections over event-loop iterations. One read from a socket can inflate to 60 MB,
  * and nothing else would run until all of that had been decoded.
  */
-import type { Clock } from '../../../base/platform/index.js';
-import { INFLATED_BYTES_MIN, INFLATED_TURN_BYTES } from './limits.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { INFLATED_BYTES_MIN, INFLATED_TURN_BYTES } from './limits.ts';
 
 export class InflationTurns {
   readonly #clock: Clock;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { grpcMessage } from '../../../../tests/support/fixtures/transport/raw-peer.js';
-import { concatBytes, Prng } from '../../../base/stdx/index.js';
-import { Assembly, MessageAssembler } from './message-assembler.js';
+import { grpcMessage } from '../../../../tests/support/fixtures/transport/raw-peer.ts';
+import { concatBytes, Prng } from '../../../base/stdx/index.ts';
+import { Assembly, MessageAssembler } from './message-assembler.ts';
 
 function drain(assembler: MessageAssembler, into: string[]): number {
   for (;;) {

@@ -10,9 +10,9 @@ import {
   copyOf,
   EMPTY_BYTES,
   readUint32BE,
-} from '../../../base/stdx/index.js';
-import { MESSAGE_PREFIX_BYTES } from '../http2/sender.js';
-import { ASSEMBLY_BYTES_INITIAL } from './limits.js';
+} from '../../../base/stdx/index.ts';
+import { MESSAGE_PREFIX_BYTES } from '../http2/sender.ts';
+import { ASSEMBLY_BYTES_INITIAL } from './limits.ts';
 
 /** Unread input is copied if its buffer is larger than this multiple of it. A new backlog has twice the size. */
 const KEPT_INPUT_FACTOR = 3;

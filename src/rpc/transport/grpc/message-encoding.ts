@@ -1,8 +1,8 @@
 /** Compressed request messages (gRPC over HTTP/2, "Message-Encoding"): gzip, with grpc-go's error texts. */
 
-import { readUint32BE, Status } from '../../../base/stdx/index.js';
-import { MESSAGE_PREFIX_BYTES } from '../http2/sender.js';
-import type { ServerOptions } from './server-options.js';
+import { readUint32BE, Status } from '../../../base/stdx/index.ts';
+import { MESSAGE_PREFIX_BYTES } from '../http2/sender.ts';
+import type { ServerOptions } from './server-options.ts';
 
 export interface EncodingError {
   readonly code: number;

@@ -2,8 +2,8 @@
  * Metadata values. Keys that end in `-bin` carry base64 (with or without padding); here their value is a string with
  * one character a byte.
  */
-import { decodeLatin1, decodeRawBase64, encodeRawBase64 } from '../../../base/stdx/index.js';
-import type { HeaderField } from '../http2/hpack-table.js';
+import { decodeLatin1, decodeRawBase64, encodeRawBase64 } from '../../../base/stdx/index.ts';
+import type { HeaderField } from '../http2/hpack-table.ts';
 
 export type Metadata = readonly (readonly [string, string])[];
 

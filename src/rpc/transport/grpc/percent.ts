@@ -2,7 +2,7 @@
  * `grpc-message`: UTF-8 with everything outside printable ASCII, and `%`, percent-encoded (gRPC over HTTP/2,
  * "Status-Message").
  */
-import { decodeUtf8, encodeUtf8 } from '../../../base/stdx/index.js';
+import { decodeUtf8, encodeUtf8 } from '../../../base/stdx/index.ts';
 
 const HEX = '0123456789ABCDEF';
 const PERCENT = 0x25;

@@ -3,11 +3,11 @@
  * is in the server's dynamic table and a call's head takes seven bytes or so. Metadata and time-out follow it
  * as literals.
  */
-import { ByteWriter } from '../../../base/stdx/index.js';
-import type { HpackEncoder } from '../http2/hpack-encoder.js';
-import { CACHED_PATHS_MAX } from './limits.js';
-import { encodeBinary, isBinaryKey, type Metadata } from './metadata.js';
-import { formatTimeout } from './timeout.js';
+import { ByteWriter } from '../../../base/stdx/index.ts';
+import type { HpackEncoder } from '../http2/hpack-encoder.ts';
+import { CACHED_PATHS_MAX } from './limits.ts';
+import { encodeBinary, isBinaryKey, type Metadata } from './metadata.ts';
+import { formatTimeout } from './timeout.ts';
 
 interface PathBlock {
   readonly bytes: Uint8Array;

@@ -3,14 +3,14 @@
  * section 8.3; gRPC over HTTP/2, "Requests"; the error texts are grpc-go's).
  */
 
-import { badBase64At, excerptOf, Status } from '../../../base/stdx/index.js';
-import { ErrorCode } from '../http2/frame.js';
-import type { HeaderField } from '../http2/hpack-table.js';
-import type { MethodHandler, ServiceTable } from './call.js';
-import type { CallCounters, ClientCounter, MethodCounters } from './call-counters.js';
-import { CALL_BYTES, FIELD_BYTES, HTTP_CALL_BYTES, TIMEOUT_MS_MIN } from './limits.js';
-import { decodeBinary, findMetadata, isBinaryKey } from './metadata.js';
-import { parseTimeout } from './timeout.js';
+import { badBase64At, excerptOf, Status } from '../../../base/stdx/index.ts';
+import { ErrorCode } from '../http2/frame.ts';
+import type { HeaderField } from '../http2/hpack-table.ts';
+import type { MethodHandler, ServiceTable } from './call.ts';
+import type { CallCounters, ClientCounter, MethodCounters } from './call-counters.ts';
+import { CALL_BYTES, FIELD_BYTES, HTTP_CALL_BYTES, TIMEOUT_MS_MIN } from './limits.ts';
+import { decodeBinary, findMetadata, isBinaryKey } from './metadata.ts';
+import { parseTimeout } from './timeout.ts';
 
 export const PLAIN_CONTENT_TYPE = 'application/grpc';
 

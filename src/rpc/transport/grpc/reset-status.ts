@@ -1,7 +1,7 @@
 /** The status of a call whose stream was reset (gRPC over HTTP/2, "HTTP2 Transport Mapping", Errors). */
 
-import { Status } from '../../../base/stdx/index.js';
-import { ErrorCode } from '../http2/frame.js';
+import { Status } from '../../../base/stdx/index.ts';
+import { ErrorCode } from '../http2/frame.ts';
 
 export function statusOfReset(errorCode: number): number {
   switch (errorCode) {

@@ -2,10 +2,10 @@
  * Response header blocks. The first response inserts `content-type` and `grpc-status: 0` into the peer's
  * dynamic table. After that, a response's headers take two bytes and its trailers one.
  */
-import { ByteWriter } from '../../../base/stdx/index.js';
-import type { HpackEncoder } from '../http2/hpack-encoder.js';
-import { percentEncode } from './percent.js';
-import { PLAIN_CONTENT_TYPE } from './request-head.js';
+import { ByteWriter } from '../../../base/stdx/index.ts';
+import type { HpackEncoder } from '../http2/hpack-encoder.ts';
+import { percentEncode } from './percent.ts';
+import { PLAIN_CONTENT_TYPE } from './request-head.ts';
 
 export class ResponseBlocks {
   readonly #encoder: HpackEncoder;

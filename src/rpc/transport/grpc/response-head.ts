@@ -1,9 +1,9 @@
 /** A response's header list or trailers as the client understands them (gRPC over HTTP/2, "Responses"). */
 
-import { Status } from '../../../base/stdx/index.js';
-import type { HeaderField } from '../http2/hpack-table.js';
-import { percentDecode } from './percent.js';
-import { isGrpcContentType } from './request-head.js';
+import { Status } from '../../../base/stdx/index.ts';
+import type { HeaderField } from '../http2/hpack-table.ts';
+import { percentDecode } from './percent.ts';
+import { isGrpcContentType } from './request-head.ts';
 
 export interface ResponseHead {
   /** -1 in trailers. */

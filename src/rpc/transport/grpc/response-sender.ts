@@ -5,16 +5,16 @@
  * ended its side by then, the stream is reset, but only just before the next flush, because END_STREAM often
  * arrives in the same event-loop iteration.
  */
-import { copyBytes, heldBytesOfPieces, type Piece, Status } from '../../../base/stdx/index.js';
-import type { Http2Connection } from '../http2/connection.js';
-import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from '../http2/frame.js';
-import { QueueContent } from '../http2/send-queue.js';
-import { MESSAGE_PREFIX_BYTES, putMessage, type Sender } from '../http2/sender.js';
-import { SharedPiece } from '../http2/shared-piece.js';
-import type { ConnectionSource } from './connection-source.js';
-import { PLAIN_CONTENT_TYPE, type RequestHead } from './request-head.js';
-import { ResponseBlocks } from './response-blocks.js';
-import type { GrpcServerCall } from './server-call.js';
+import { copyBytes, heldBytesOfPieces, type Piece, Status } from '../../../base/stdx/index.ts';
+import type { Http2Connection } from '../http2/connection.ts';
+import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from '../http2/frame.ts';
+import { QueueContent } from '../http2/send-queue.ts';
+import { MESSAGE_PREFIX_BYTES, putMessage, type Sender } from '../http2/sender.ts';
+import { SharedPiece } from '../http2/shared-piece.ts';
+import type { ConnectionSource } from './connection-source.ts';
+import { PLAIN_CONTENT_TYPE, type RequestHead } from './request-head.ts';
+import { ResponseBlocks } from './response-blocks.ts';
+import type { GrpcServerCall } from './server-call.ts';
 
 const WHOLE_RESPONSE_FRAMES_BYTES = 3 * FRAME_HEADER_BYTES + MESSAGE_PREFIX_BYTES;
 

@@ -1,15 +1,15 @@
 /** One RPC on the server: the stream and its call in one object, as nearly every stream is a short call. */
-import type { Phase, PhaseMark } from '../../../base/platform/index.js';
-import { discardPieces, type Piece } from '../../../base/stdx/index.js';
-import { Http2Stream } from '../http2/stream.js';
-import type { Claim } from '../intake.js';
-import type { Outlet } from '../unsent-bytes.js';
-import type { CallSource, CallTrace, StreamCall } from './call.js';
-import { OPEN_ENDED_CALL_BYTES } from './limits.js';
-import type { MessageAssembler } from './message-assembler.js';
-import { findMetadata } from './metadata.js';
-import type { RequestHead } from './request-head.js';
-import type { SlowCalls } from './slow-calls.js';
+import type { Phase, PhaseMark } from '../../../base/platform/index.ts';
+import { discardPieces, type Piece } from '../../../base/stdx/index.ts';
+import { Http2Stream } from '../http2/stream.ts';
+import type { Claim } from '../intake.ts';
+import type { Outlet } from '../unsent-bytes.ts';
+import type { CallSource, CallTrace, StreamCall } from './call.ts';
+import { OPEN_ENDED_CALL_BYTES } from './limits.ts';
+import type { MessageAssembler } from './message-assembler.ts';
+import { findMetadata } from './metadata.ts';
+import type { RequestHead } from './request-head.ts';
+import type { SlowCalls } from './slow-calls.ts';
 
 /** The connection as its calls need it. */
 export interface ServerCallOwner {

@@ -6,15 +6,15 @@ import {
   type RawFrame,
   REQUEST_FIELDS,
   uint32,
-} from '../../../../tests/support/fixtures/transport/raw-peer.js';
+} from '../../../../tests/support/fixtures/transport/raw-peer.ts';
 import {
   goAwayCodes,
   resets,
   ServerFixture,
-} from '../../../../tests/support/fixtures/transport/server-fixture.js';
-import { concatBytes, MalformedError } from '../../../base/stdx/index.js';
-import { Flag, FrameType } from '../http2/frame.js';
-import { RESET_WAIT_MS } from './limits.js';
+} from '../../../../tests/support/fixtures/transport/server-fixture.ts';
+import { concatBytes, MalformedError } from '../../../base/stdx/index.ts';
+import { Flag, FrameType } from '../http2/frame.ts';
+import { RESET_WAIT_MS } from './limits.ts';
 
 const HELLO = Uint8Array.of(104, 105);
 

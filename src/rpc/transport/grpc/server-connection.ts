@@ -2,20 +2,20 @@
  * The public interface of a server connection. It combines the HTTP/2 connection, the calls and the
  * keepalive.
  */
-import type { ByteStream, Timer } from '../../../base/platform/index.js';
-import { Http2Connection } from '../http2/connection.js';
-import { FlushQueue } from '../http2/flush-queue.js';
-import { ErrorCode } from '../http2/frame.js';
-import { Keepalive } from '../http2/keepalive.js';
-import { WINDOW_BYTES_LIMIT } from '../http2/limits.js';
-import { PingPolicy } from '../http2/ping-policy.js';
-import { StreamLimit } from '../http2/stream-limit.js';
-import type { ServerCall } from './call.js';
-import { GOAWAY_GRACE_MS, GOAWAY_WAIT_MS_MAX, HANDSHAKE_MS_MAX } from './limits.js';
-import type { RequestHead } from './request-head.js';
-import type { GrpcServerCall } from './server-call.js';
-import { ServerHost } from './server-host.js';
-import { type ServerOptions, streamWindowBytesOf } from './server-options.js';
+import type { ByteStream, Timer } from '../../../base/platform/index.ts';
+import { Http2Connection } from '../http2/connection.ts';
+import { FlushQueue } from '../http2/flush-queue.ts';
+import { ErrorCode } from '../http2/frame.ts';
+import { Keepalive } from '../http2/keepalive.ts';
+import { WINDOW_BYTES_LIMIT } from '../http2/limits.ts';
+import { PingPolicy } from '../http2/ping-policy.ts';
+import { StreamLimit } from '../http2/stream-limit.ts';
+import type { ServerCall } from './call.ts';
+import { GOAWAY_GRACE_MS, GOAWAY_WAIT_MS_MAX, HANDSHAKE_MS_MAX } from './limits.ts';
+import type { RequestHead } from './request-head.ts';
+import type { GrpcServerCall } from './server-call.ts';
+import { ServerHost } from './server-host.ts';
+import { type ServerOptions, streamWindowBytesOf } from './server-options.ts';
 
 /** Marks the ping whose ack shows that the client has seen our GOAWAY. */
 const GOAWAY_PING = 0x676f6177;

@@ -6,30 +6,30 @@
  * buffer in one go. All else (a message over several frames, compression, responses that must wait) takes the
  * slower paths below.
  */
-import { assert, lengthOfPieces, MalformedError, type Piece, Status } from '../../../base/stdx/index.js';
-import type { Http2Connection } from '../http2/connection.js';
-import type { ConnectionHost } from '../http2/connection-host.js';
-import { ErrorCode } from '../http2/frame.js';
-import type { HeaderField } from '../http2/hpack-table.js';
-import { UNSENT_BYTES_MAX } from '../http2/limits.js';
-import { MESSAGE_PREFIX_BYTES } from '../http2/sender.js';
-import type { StreamLimit } from '../http2/stream-limit.js';
-import type { StreamHandler, UnaryHandler } from './call.js';
-import { countEnd, countSent, countStart, reportCancel, reportEnd } from './call-accounting.js';
-import { CallCounters } from './call-counters.js';
-import { ConnectionSource } from './connection-source.js';
-import { Deadlines } from './deadlines.js';
-import { HeldCalls } from './held-calls.js';
-import { HeldRequests } from './held-requests.js';
-import { HttpServerCall } from './http-call.js';
-import { RESET_WAIT_MS } from './limits.js';
-import { Assembly, MessageAssembler } from './message-assembler.js';
-import { isOneMessage, refuseFlag } from './message-encoding.js';
-import { parseRequestHead, type RequestHead, withOtherTimeout } from './request-head.js';
-import { ResponseSender } from './response-sender.js';
-import { GrpcServerCall, type ServerCallOwner } from './server-call.js';
-import type { ServerOptions } from './server-options.js';
-import type { SlowCalls } from './slow-calls.js';
+import { assert, lengthOfPieces, MalformedError, type Piece, Status } from '../../../base/stdx/index.ts';
+import type { Http2Connection } from '../http2/connection.ts';
+import type { ConnectionHost } from '../http2/connection-host.ts';
+import { ErrorCode } from '../http2/frame.ts';
+import type { HeaderField } from '../http2/hpack-table.ts';
+import { UNSENT_BYTES_MAX } from '../http2/limits.ts';
+import { MESSAGE_PREFIX_BYTES } from '../http2/sender.ts';
+import type { StreamLimit } from '../http2/stream-limit.ts';
+import type { StreamHandler, UnaryHandler } from './call.ts';
+import { countEnd, countSent, countStart, reportCancel, reportEnd } from './call-accounting.ts';
+import { CallCounters } from './call-counters.ts';
+import { ConnectionSource } from './connection-source.ts';
+import { Deadlines } from './deadlines.ts';
+import { HeldCalls } from './held-calls.ts';
+import { HeldRequests } from './held-requests.ts';
+import { HttpServerCall } from './http-call.ts';
+import { RESET_WAIT_MS } from './limits.ts';
+import { Assembly, MessageAssembler } from './message-assembler.ts';
+import { isOneMessage, refuseFlag } from './message-encoding.ts';
+import { parseRequestHead, type RequestHead, withOtherTimeout } from './request-head.ts';
+import { ResponseSender } from './response-sender.ts';
+import { GrpcServerCall, type ServerCallOwner } from './server-call.ts';
+import type { ServerOptions } from './server-options.ts';
+import type { SlowCalls } from './slow-calls.ts';
 
 export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, ServerCallOwner {
   readonly #options: ServerOptions;

@@ -1,15 +1,15 @@
 /** Options of a server connection. */
-import type { Clock, LogSink } from '../../../base/platform/index.js';
-import type { FlushQueue } from '../http2/flush-queue.js';
-import type { KeepaliveOptions } from '../http2/keepalive.js';
-import { ASSEMBLY_BYTES_MAX, STREAM_WINDOW_BYTES } from '../http2/limits.js';
-import type { Intake } from '../intake.js';
-import type { UnsentBytes } from '../unsent-bytes.js';
-import type { ServiceTable } from './call.js';
-import type { CallCounters } from './call-counters.js';
-import type { HttpCallHandler } from './http-call.js';
-import type { SlowCalls } from './slow-calls.js';
-import type { WriteProgress } from './write-progress.js';
+import type { Clock, LogSink } from '../../../base/platform/index.ts';
+import type { FlushQueue } from '../http2/flush-queue.ts';
+import type { KeepaliveOptions } from '../http2/keepalive.ts';
+import { ASSEMBLY_BYTES_MAX, STREAM_WINDOW_BYTES } from '../http2/limits.ts';
+import type { Intake } from '../intake.ts';
+import type { UnsentBytes } from '../unsent-bytes.ts';
+import type { ServiceTable } from './call.ts';
+import type { CallCounters } from './call-counters.ts';
+import type { HttpCallHandler } from './http-call.ts';
+import type { SlowCalls } from './slow-calls.ts';
+import type { WriteProgress } from './write-progress.ts';
 
 export interface ServerKeepaliveOptions extends Pick<KeepaliveOptions, 'toleratesSilence'> {
   /** A client that pings more often is disconnected. */

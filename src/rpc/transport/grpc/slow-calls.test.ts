@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { MethodCounters } from './call-counters.js';
-import { SlowCalls, type TimedCall } from './slow-calls.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import { MethodCounters } from './call-counters.ts';
+import { SlowCalls, type TimedCall } from './slow-calls.ts';
 
 class World {
   readonly clock = new ManualClock();

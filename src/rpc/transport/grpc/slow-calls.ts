@@ -11,9 +11,9 @@ import {
   type Phase,
   type PhaseMark,
   SlowRequestLines,
-} from '../../../base/platform/index.js';
-import type { ServerCall } from './call.js';
-import type { CallTimes, OutcomeTimes } from './call-times.js';
+} from '../../../base/platform/index.ts';
+import type { ServerCall } from './call.ts';
+import type { CallTimes, OutcomeTimes } from './call-times.ts';
 
 /** A unary call with its times. */
 export interface TimedCall extends ServerCall {

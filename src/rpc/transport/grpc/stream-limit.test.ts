@@ -1,14 +1,14 @@
 /** The limit on streams that a server announces, how a client waits for it, and what each connection counts. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Pair } from '../../../../tests/support/fixtures/transport/connection-pair.js';
-import { encodeUtf8, equalBytes } from '../../../base/stdx/index.js';
-import { RESET_BURST, STREAMS_MAX } from '../http2/limits.js';
-import { SharedPiece } from '../http2/shared-piece.js';
-import { UnsentBytes } from '../unsent-bytes.js';
-import type { StreamCall } from './call.js';
-import { RESET_WAIT_MS, WAITING_CALLS_MAX } from './limits.js';
-import type { ServerOptions } from './server-options.js';
+import { Pair } from '../../../../tests/support/fixtures/transport/connection-pair.ts';
+import { encodeUtf8, equalBytes } from '../../../base/stdx/index.ts';
+import { RESET_BURST, STREAMS_MAX } from '../http2/limits.ts';
+import { SharedPiece } from '../http2/shared-piece.ts';
+import { UnsentBytes } from '../unsent-bytes.ts';
+import type { StreamCall } from './call.ts';
+import { RESET_WAIT_MS, WAITING_CALLS_MAX } from './limits.ts';
+import type { ServerOptions } from './server-options.ts';
 
 const HELLO = encodeUtf8('hello');
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import { decodeBinary, encodeBinary } from './metadata.js';
-import { percentDecode, percentEncode } from './percent.js';
-import { isGrpcContentType } from './request-head.js';
-import { formatTimeout, parseTimeout } from './timeout.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { decodeBinary, encodeBinary } from './metadata.ts';
+import { percentDecode, percentEncode } from './percent.ts';
+import { isGrpcContentType } from './request-head.ts';
+import { formatTimeout, parseTimeout } from './timeout.ts';
 
 test('grpc-message: everything comes back, and only printable ASCII is sent', () => {
   for (const text of ['', 'plain', '100%', 'nö such', 'line\nbreak', '日本語', '😀 %41']) {

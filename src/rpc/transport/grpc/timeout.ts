@@ -1,5 +1,5 @@
 /** `grpc-timeout`: at most eight digits and a unit (gRPC over HTTP/2, "Timeout"). */
-import { TIMEOUT_MS_MAX } from './limits.js';
+import { TIMEOUT_MS_MAX } from './limits.ts';
 
 /** The header's units in milliseconds. */
 export const TIMEOUT_UNIT_MS: Readonly<Record<string, number>> = {

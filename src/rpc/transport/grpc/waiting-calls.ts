@@ -2,9 +2,9 @@
  * The calls of a client connection that wait for the server's stream limit. Streams go first, so that watches and lease
  * renewals never wait for a backlog of puts. Reads and writes take turns, and the calls of each kind stay in order.
  */
-import { CallKind, type GrpcClientCall } from './client-call.js';
-import { RESERVING_LIMIT_MIN, STREAMS_KEPT_FREE, STREAMS_KEPT_FROM_WRITES } from './limits.js';
-import type { Metadata } from './metadata.js';
+import { CallKind, type GrpcClientCall } from './client-call.ts';
+import { RESERVING_LIMIT_MIN, STREAMS_KEPT_FREE, STREAMS_KEPT_FROM_WRITES } from './limits.ts';
+import type { Metadata } from './metadata.ts';
 
 export interface WaitingCall {
   readonly call: GrpcClientCall;

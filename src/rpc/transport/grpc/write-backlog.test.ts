@@ -1,12 +1,12 @@
 /** The extra streams for a backlog of writes, and the refusal of those that still do not fit. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Pair } from '../../../../tests/support/fixtures/transport/connection-pair.js';
-import { Status } from '../../../base/stdx/index.js';
-import type { ServerCall, UnaryHandler } from './call.js';
-import { CallCounters } from './call-counters.js';
-import { EXTRA_STREAMS_MAX, SMALL_REQUEST_BYTES_MAX } from './limits.js';
-import { WriteProgress } from './write-progress.js';
+import { Pair } from '../../../../tests/support/fixtures/transport/connection-pair.ts';
+import { Status } from '../../../base/stdx/index.ts';
+import type { ServerCall, UnaryHandler } from './call.ts';
+import { CallCounters } from './call-counters.ts';
+import { EXTRA_STREAMS_MAX, SMALL_REQUEST_BYTES_MAX } from './limits.ts';
+import { WriteProgress } from './write-progress.ts';
 
 /** Below 512 our client keeps no streams free. It also queues all these calls in order, as other clients do. */
 const USUAL = 400;

@@ -4,9 +4,9 @@
  * progress, the connection therefore gets extra streams, as far as the memory allows. If those are used up too and the server's
  * writes have stalled, the services refuse further writes, which empties the client's queue.
  */
-import type { Timer } from '../../../base/platform/index.js';
-import type { Http2Connection } from '../http2/connection.js';
-import type { StreamLimit } from '../http2/stream-limit.js';
+import type { Timer } from '../../../base/platform/index.ts';
+import type { Http2Connection } from '../http2/connection.ts';
+import type { StreamLimit } from '../http2/stream-limit.ts';
 import {
   BACKLOG_CHECK_MS,
   BACKLOG_REVIEW_MS,
@@ -15,11 +15,11 @@ import {
   EXTRA_STREAMS_STEP,
   SERVER_EXTRA_STREAMS_MAX,
   SMALL_REQUEST_BYTES_MAX,
-} from './limits.js';
-import type { RequestHead } from './request-head.js';
-import type { GrpcServerCall } from './server-call.js';
-import type { ServerOptions } from './server-options.js';
-import type { WriteProgress } from './write-progress.js';
+} from './limits.ts';
+import type { RequestHead } from './request-head.ts';
+import type { GrpcServerCall } from './server-call.ts';
+import type { ServerOptions } from './server-options.ts';
+import type { WriteProgress } from './write-progress.ts';
 
 /** Writes are a backlog if they take this share of the usual limit. */
 const BACKLOG_SHARE_MIN = 1 / 4;

@@ -2,10 +2,10 @@
  * Tells whether the writes of a whole server have stalled. It counts completed writes and ignores how long each has waited,
  * because writes also wait for seconds in a healthy server that many connections keep busy.
  */
-import type { Clock } from '../../../base/platform/index.js';
-import { Status } from '../../../base/stdx/index.js';
-import type { CallCounters } from './call-counters.js';
-import { BACKLOG_REVIEW_MS } from './limits.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import { Status } from '../../../base/stdx/index.ts';
+import type { CallCounters } from './call-counters.ts';
+import { BACKLOG_REVIEW_MS } from './limits.ts';
 
 /** With these codes a write was refused or given up. Any other code is its result. */
 const UNDONE: readonly number[] = [

@@ -1,5 +1,5 @@
 /** Reads a chunked body (RFC 9112, section 7.1). Extensions and trailers are skipped, up to a size limit. */
-import { MalformedError } from '../../../base/stdx/index.js';
+import { MalformedError } from '../../../base/stdx/index.ts';
 
 /** The limit applies to each extension, and to all trailers together. */
 const SKIPPED_BYTES_MAX = 4096;

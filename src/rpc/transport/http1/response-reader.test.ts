@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeLatin1, MalformedError, Prng } from '../../../base/stdx/index.js';
-import { ResponseReader } from './response-reader.js';
+import { decodeLatin1, MalformedError, Prng } from '../../../base/stdx/index.ts';
+import { ResponseReader } from './response-reader.ts';
 
 const HEAD = 'HTTP/1.1 200 OK\r\nX-Etcd-Cluster-Id: 1f\r\n';
 const CHUNKED = `${HEAD}Transfer-Encoding: chunked\r\n\r\n`;

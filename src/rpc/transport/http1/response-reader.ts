@@ -1,6 +1,6 @@
 /** Reads one HTTP/1.1 response (RFC 9112) from a connection that carries no other. */
-import { concatBytes, decodeLatin1, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.js';
-import { ChunkedBody } from './chunked-body.js';
+import { concatBytes, decodeLatin1, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.ts';
+import { ChunkedBody } from './chunked-body.ts';
 
 /** Maximum size of the status line and headers. */
 const HEAD_BYTES_MAX = 16_384;

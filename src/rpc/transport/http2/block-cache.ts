@@ -2,8 +2,8 @@
  * Caches parsed header blocks. Clients repeat a few blocks byte for byte. While the dynamic table is
  * unchanged, equal bytes mean an equal header list, so HPACK decoding and parsing can be skipped.
  */
-import { copyOf } from '../../../base/stdx/index.js';
-import { CACHED_BLOCK_BYTES_MAX, CACHED_BLOCKS_MAX } from './limits.js';
+import { copyOf } from '../../../base/stdx/index.ts';
+import { CACHED_BLOCK_BYTES_MAX, CACHED_BLOCKS_MAX } from './limits.ts';
 
 interface CachedBlock<H> {
   readonly bytes: Uint8Array;

@@ -1,7 +1,7 @@
 /** The interface between an HTTP/2 connection and its owner. */
-import type { HeaderField } from './hpack-table.js';
-import type { PeerSettings } from './settings.js';
-import type { Http2Stream } from './stream.js';
+import type { HeaderField } from './hpack-table.ts';
+import type { PeerSettings } from './settings.ts';
+import type { Http2Stream } from './stream.ts';
 
 /** The connection's owner. `H` is the owner's reading of a header list. */
 export interface ConnectionHost<S extends Http2Stream, H> {

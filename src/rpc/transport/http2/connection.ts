@@ -9,29 +9,29 @@
  *
  * A method `#on...` handles one type of frame and returns false when it has ended the connection.
  */
-import type { ByteStream, Clock } from '../../../base/platform/index.js';
-import { decodeLatin1, equalBytes, readUint32BE } from '../../../base/stdx/index.js';
-import { BlockCache } from './block-cache.js';
-import type { ConnectionHost } from './connection-host.js';
-import { writeGoAway, writePing, writePingAck, writeRaw, writeSettingsAck } from './control-frames.js';
-import { FloodGuard } from './flood-guard.js';
-import type { FlushQueue } from './flush-queue.js';
-import { ErrorCode, Flag, FrameType, PREFACE, readUint31 } from './frame.js';
-import { FrameReader, type FrameSink } from './frame-reader.js';
-import { checkFrameHeader } from './frame-rules.js';
-import { HeaderBlock, headersPrefixBytes } from './header-block.js';
-import { HpackDecoder } from './hpack-decoder.js';
-import { HpackEncoder } from './hpack-encoder.js';
-import * as limits from './limits.js';
-import { OutBuffer } from './out-buffer.js';
-import type { PingPolicy } from './ping-policy.js';
-import { ReceiveWindows, type WindowSizer } from './receive-windows.js';
-import { RecentIds } from './recent-ids.js';
-import { Sender } from './sender.js';
-import { defaultSettings, openingFrames, type PeerSettings, readSettings, type Side } from './settings.js';
-import type { Http2Stream } from './stream.js';
-import type { StreamLimit } from './stream-limit.js';
-import { StreamTable } from './stream-table.js';
+import type { ByteStream, Clock } from '../../../base/platform/index.ts';
+import { decodeLatin1, equalBytes, readUint32BE } from '../../../base/stdx/index.ts';
+import { BlockCache } from './block-cache.ts';
+import type { ConnectionHost } from './connection-host.ts';
+import { writeGoAway, writePing, writePingAck, writeRaw, writeSettingsAck } from './control-frames.ts';
+import { FloodGuard } from './flood-guard.ts';
+import type { FlushQueue } from './flush-queue.ts';
+import { ErrorCode, Flag, FrameType, PREFACE, readUint31 } from './frame.ts';
+import { FrameReader, type FrameSink } from './frame-reader.ts';
+import { checkFrameHeader } from './frame-rules.ts';
+import { HeaderBlock, headersPrefixBytes } from './header-block.ts';
+import { HpackDecoder } from './hpack-decoder.ts';
+import { HpackEncoder } from './hpack-encoder.ts';
+import * as limits from './limits.ts';
+import { OutBuffer } from './out-buffer.ts';
+import type { PingPolicy } from './ping-policy.ts';
+import { ReceiveWindows, type WindowSizer } from './receive-windows.ts';
+import { RecentIds } from './recent-ids.ts';
+import { Sender } from './sender.ts';
+import { defaultSettings, openingFrames, type PeerSettings, readSettings, type Side } from './settings.ts';
+import type { Http2Stream } from './stream.ts';
+import type { StreamLimit } from './stream-limit.ts';
+import { StreamTable } from './stream-table.ts';
 
 export interface ConnectionOptions {
   readonly role: Side;

@@ -1,9 +1,9 @@
 /** Frames that concern the connection as a whole, written to its output buffer. */
-import { encodeUtf8, putUint32BE } from '../../../base/stdx/index.js';
-import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, PREFACE, putFrameHeader } from './frame.js';
-import { PROBE_BYTES } from './limits.js';
-import type { OutBuffer } from './out-buffer.js';
-import type { Side } from './settings.js';
+import { encodeUtf8, putUint32BE } from '../../../base/stdx/index.ts';
+import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, PREFACE, putFrameHeader } from './frame.ts';
+import { PROBE_BYTES } from './limits.ts';
+import type { OutBuffer } from './out-buffer.ts';
+import type { Side } from './settings.ts';
 
 const PING_BYTES = 8;
 const GOAWAY_FIXED_BYTES = 8;

@@ -2,10 +2,10 @@
  * Frames that cost us more than their sender, or do nothing at all, by kind. Each kind has a burst and a rate; what
  * comes above ends the connection with ENHANCE_YOUR_CALM.
  */
-import type { Clock } from '../../../base/platform/index.js';
-import * as limits from './limits.js';
-import { RateLimit } from './rate-limit.js';
-import { StreamAges } from './stream-ages.js';
+import type { Clock } from '../../../base/platform/index.ts';
+import * as limits from './limits.ts';
+import { RateLimit } from './rate-limit.ts';
+import { StreamAges } from './stream-ages.ts';
 
 export class FloodGuard {
   /** Resets of running streams, sent ("rapid reset", CVE-2023-44487) or provoked ("made you reset", CVE-2025-8671). */

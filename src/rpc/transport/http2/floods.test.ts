@@ -1,22 +1,22 @@
 /** Each known flood ends the connection that floods, with the right code, while another connection is served. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
 import {
   frame,
   grpcMessage,
   type RawFrame,
   REQUEST_FIELDS,
   uint32,
-} from '../../../../tests/support/fixtures/transport/raw-peer.js';
+} from '../../../../tests/support/fixtures/transport/raw-peer.ts';
 import {
   goAwayCodes,
   resets,
   ServerFixture,
-} from '../../../../tests/support/fixtures/transport/server-fixture.js';
-import { concatBytes } from '../../../base/stdx/index.js';
-import { ErrorCode, Flag, FrameType } from './frame.js';
-import { RESET_BURST } from './limits.js';
+} from '../../../../tests/support/fixtures/transport/server-fixture.ts';
+import { concatBytes } from '../../../base/stdx/index.ts';
+import { ErrorCode, Flag, FrameType } from './frame.ts';
+import { RESET_BURST } from './limits.ts';
 
 const NONE = new Uint8Array(0);
 const HELLO = Uint8Array.of(104, 105);

@@ -5,15 +5,15 @@ import {
   grpcMessage,
   type RawFrame,
   uint32,
-} from '../../../../tests/support/fixtures/transport/raw-peer.js';
+} from '../../../../tests/support/fixtures/transport/raw-peer.ts';
 import {
   goAwayCodes,
   resets,
   ServerFixture,
-} from '../../../../tests/support/fixtures/transport/server-fixture.js';
-import { concatBytes, Prng } from '../../../base/stdx/index.js';
-import { ErrorCode, FrameType } from './frame.js';
-import { CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES, UNSENT_BYTES_MAX } from './limits.js';
+} from '../../../../tests/support/fixtures/transport/server-fixture.ts';
+import { concatBytes, Prng } from '../../../base/stdx/index.ts';
+import { ErrorCode, FrameType } from './frame.ts';
+import { CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES, UNSENT_BYTES_MAX } from './limits.ts';
 
 const SIZE = '/test.Echo/Size';
 const NONE = new Uint8Array(0);

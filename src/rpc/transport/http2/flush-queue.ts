@@ -3,7 +3,7 @@
  * before the first response is written, so each connection's responses are sent in one write. One queue is
  * meant to serve all connections of a server.
  */
-import type { Clock } from '../../../base/platform/index.js';
+import type { Clock } from '../../../base/platform/index.ts';
 
 export interface Flushable {
   flush(): void;

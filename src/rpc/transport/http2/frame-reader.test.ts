@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { frame } from '../../../../tests/support/fixtures/transport/raw-peer.js';
-import { concatBytes, Prng } from '../../../base/stdx/index.js';
-import { FrameReader } from './frame-reader.js';
+import { frame } from '../../../../tests/support/fixtures/transport/raw-peer.ts';
+import { concatBytes, Prng } from '../../../base/stdx/index.ts';
+import { FrameReader } from './frame-reader.ts';
 
 interface Recorder {
   readonly lines: string[];

@@ -3,9 +3,9 @@
  * chunks is collected in a buffer of its own, which is never reused, so receivers may keep what they are given. With TLS nearly every
  * frame of a long message spans two chunks, so such a frame is handed on as several instead, each where it is.
  */
-import { copyBytes, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { Flag, FRAME_HEADER_BYTES, FrameType, readUint31 } from './frame.js';
-import { FRAME_BYTES_MAX } from './limits.js';
+import { copyBytes, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { Flag, FRAME_HEADER_BYTES, FrameType, readUint31 } from './frame.ts';
+import { FRAME_BYTES_MAX } from './limits.ts';
 
 /** A shorter frame is cheap to collect. */
 const DIVIDED_BYTES_MIN = FRAME_BYTES_MAX / 2;

@@ -1,5 +1,5 @@
 /** Rules for every frame of a type (RFC 9113, section 6): its length, and whether it belongs to a stream. */
-import { ErrorCode, FrameType } from './frame.js';
+import { ErrorCode, FrameType } from './frame.ts';
 
 /**
  * Returns the connection error that the frame's header alone implies, or NO_ERROR if the frame may be read.

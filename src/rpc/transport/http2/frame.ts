@@ -2,7 +2,7 @@
  * Frames of HTTP/2 (RFC 9113, sections 4 and 6): a header of nine bytes (length 24 bits, type 8, flags 8, stream id 31)
  * and a payload.
  */
-import { putUint32BE } from '../../../base/stdx/index.js';
+import { putUint32BE } from '../../../base/stdx/index.ts';
 
 export const FRAME_HEADER_BYTES = 9;
 

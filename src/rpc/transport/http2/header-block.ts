@@ -2,9 +2,9 @@
  * Header blocks that come in several frames (RFC 9113, sections 4.3 and 6.10), and the padding and priority
  * fields of HEADERS.
  */
-import { ByteWriter } from '../../../base/stdx/index.js';
-import { Flag } from './frame.js';
-import { CONTINUATIONS_MAX, HEADER_BLOCK_BYTES_MAX } from './limits.js';
+import { ByteWriter } from '../../../base/stdx/index.ts';
+import { Flag } from './frame.ts';
+import { CONTINUATIONS_MAX, HEADER_BLOCK_BYTES_MAX } from './limits.ts';
 
 /** Bytes in front of the block fragment of a HEADERS frame: padding length and priority. */
 export function headersPrefixBytes(flags: number): number {

@@ -1,9 +1,9 @@
 /** Decoding of header blocks (RFC 7541, sections 3 and 6). */
 
-import { decodeLatin1Range, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { DynamicTable, fieldBytes, type HeaderField, STATIC_ENTRIES, STATIC_TABLE } from './hpack-table.js';
-import { huffmanDecode, huffmanDecodedMax } from './huffman.js';
-import { HEADER_BLOCK_BYTES_MAX, HEADER_LIST_BYTES_MAX, HEADER_TABLE_BYTES } from './limits.js';
+import { decodeLatin1Range, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { DynamicTable, fieldBytes, type HeaderField, STATIC_ENTRIES, STATIC_TABLE } from './hpack-table.ts';
+import { huffmanDecode, huffmanDecodedMax } from './huffman.ts';
+import { HEADER_BLOCK_BYTES_MAX, HEADER_LIST_BYTES_MAX, HEADER_TABLE_BYTES } from './limits.ts';
 
 const LITERAL_INDEXED = 0x40;
 const INTEGER_LIMIT = 0x0fffffff;

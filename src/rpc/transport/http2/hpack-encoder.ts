@@ -5,10 +5,10 @@
  * So an index changes only by insertions, which soon cease, and a block encoded under a `generation` in which nothing
  * was inserted can be sent again as it is. Blocks must be sent in the order in which they were encoded.
  */
-import type { ByteWriter } from '../../../base/stdx/index.js';
-import { ENTRY_OVERHEAD_BYTES, STATIC_ENTRIES, STATIC_TABLE } from './hpack-table.js';
-import { huffmanEncode, huffmanEncodedLength } from './huffman.js';
-import { HEADER_TABLE_BYTES } from './limits.js';
+import type { ByteWriter } from '../../../base/stdx/index.ts';
+import { ENTRY_OVERHEAD_BYTES, STATIC_ENTRIES, STATIC_TABLE } from './hpack-table.ts';
+import { huffmanEncode, huffmanEncodedLength } from './huffman.ts';
+import { HEADER_TABLE_BYTES } from './limits.ts';
 
 /**
  * How to index a field: for reuse, not at all, or never, because it is secret and intermediaries must not

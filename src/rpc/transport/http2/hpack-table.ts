@@ -2,7 +2,7 @@
  * HPACK's two tables (RFC 7541, section 2.3): 61 static entries, then the dynamic ones, newest first, in one index
  * space that begins at 1.
  */
-import { assert } from '../../../base/stdx/index.js';
+import { assert } from '../../../base/stdx/index.ts';
 
 /** A header field. `valid` is false when the characters are not what RFC 9113, section 8.2.1 allows. */
 export interface HeaderField {

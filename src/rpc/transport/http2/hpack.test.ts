@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteWriter, Prng } from '../../../base/stdx/index.js';
-import { HpackDecoder } from './hpack-decoder.js';
-import { HpackEncoder, type Indexing } from './hpack-encoder.js';
-import { huffmanDecode, huffmanDecodedMax, huffmanEncode, huffmanEncodedLength } from './huffman.js';
+import { ByteWriter, Prng } from '../../../base/stdx/index.ts';
+import { HpackDecoder } from './hpack-decoder.ts';
+import { HpackEncoder, type Indexing } from './hpack-encoder.ts';
+import { huffmanDecode, huffmanDecodedMax, huffmanEncode, huffmanEncodedLength } from './huffman.ts';
 
 function hex(text: string): Uint8Array {
   const digits = text.replaceAll(/\s/g, '');

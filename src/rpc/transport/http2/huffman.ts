@@ -5,7 +5,7 @@
  * all, and codes and decoding table are computed from them. Decoding walks a state machine, four bits a step: a state
  * is an inner node of the code tree, and as the shortest code has five bits a step yields at most one symbol.
  */
-import { assert } from '../../../base/stdx/index.js';
+import { assert } from '../../../base/stdx/index.ts';
 
 /** One letter a symbol, 'a' for a code of 5 bits up to 'z' for 30; the last is EOS (256). */
 const LENGTH_LETTERS =

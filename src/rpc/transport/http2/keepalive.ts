@@ -3,7 +3,7 @@
  * `timeoutMs` either, the connection is closed. Any received byte counts as activity. At most one timer is
  * pending.
  */
-import type { Clock, Timer } from '../../../base/platform/index.js';
+import type { Clock, Timer } from '../../../base/platform/index.ts';
 
 export interface KeepaliveOptions {
   readonly intervalMs: number;

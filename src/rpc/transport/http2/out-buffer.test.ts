@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import type { ByteStream } from '../../../base/platform/index.js';
-import { takeBlock } from '../../../base/stdx/index.js';
-import { FlushQueue } from './flush-queue.js';
-import { OUT_BORROWERS_MAX, TURN_BYTES_MAX } from './limits.js';
-import { OutBuffer } from './out-buffer.js';
-import { QueueContent } from './send-queue.js';
-import { Sender } from './sender.js';
-import { Http2Stream } from './stream.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
+import type { ByteStream } from '../../../base/platform/index.ts';
+import { takeBlock } from '../../../base/stdx/index.ts';
+import { FlushQueue } from './flush-queue.ts';
+import { OUT_BORROWERS_MAX, TURN_BYTES_MAX } from './limits.ts';
+import { OutBuffer } from './out-buffer.ts';
+import { QueueContent } from './send-queue.ts';
+import { Sender } from './sender.ts';
+import { Http2Stream } from './stream.ts';
 
 class OpenStream extends Http2Stream {
   writeEnd(): void {}

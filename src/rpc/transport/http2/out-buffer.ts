@@ -4,9 +4,9 @@
  * to the byte stream until it has sent them: memory is used again only if the stream had nothing left afterwards, or reports
  * the end of the write.
  */
-import type { ByteStream } from '../../../base/platform/index.js';
-import { copyOf, giveBlockBack, takeLargeBlock } from '../../../base/stdx/index.js';
-import type { Flushable, FlushQueue } from './flush-queue.js';
+import type { ByteStream } from '../../../base/platform/index.ts';
+import { copyOf, giveBlockBack, takeLargeBlock } from '../../../base/stdx/index.ts';
+import type { Flushable, FlushQueue } from './flush-queue.ts';
 import {
   BACKLOG_BYTES_HIGH,
   BACKLOG_BYTES_STOP,
@@ -17,8 +17,8 @@ import {
   OUT_BYTES_KEPT,
   OUT_BYTES_USUAL,
   TURN_BYTES_MAX,
-} from './limits.js';
-import { type Withdrawal, withdrawFrames } from './unsent-frames.js';
+} from './limits.ts';
+import { type Withdrawal, withdrawFrames } from './unsent-frames.ts';
 
 /** The number of connections that are filling a block of the pool. Many at once would hold much more memory than they have to send. */
 let borrowerCount = 0;

@@ -6,7 +6,7 @@
  * ping then) two hours are the limit instead. Sending anything of a call clears the strikes. The third strike ends the
  * connection with ENHANCE_YOUR_CALM "too_many_pings".
  */
-import type { Clock } from '../../../base/platform/index.js';
+import type { Clock } from '../../../base/platform/index.ts';
 
 export interface PingPolicyOptions {
   readonly minTimeMs: number;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { frame, type RawFrame } from '../../../../tests/support/fixtures/transport/raw-peer.js';
-import { ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.js';
-import { FrameType } from './frame.js';
+import { frame, type RawFrame } from '../../../../tests/support/fixtures/transport/raw-peer.ts';
+import { ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.ts';
+import { FrameType } from './frame.ts';
 
 const PROBE = frame(FrameType.PING, 0, 0, Uint8Array.of(2, 4, 16, 16, 9, 14, 7, 7));
 const acks = (frames: readonly RawFrame[]): number =>

@@ -6,14 +6,14 @@ import {
   grpcMessage,
   REQUEST_FIELDS,
   uint32,
-} from '../../../../tests/support/fixtures/transport/raw-peer.js';
+} from '../../../../tests/support/fixtures/transport/raw-peer.ts';
 import {
   goAwayCodes,
   resets,
   ServerFixture,
-} from '../../../../tests/support/fixtures/transport/server-fixture.js';
-import { concatBytes } from '../../../base/stdx/index.js';
-import { ErrorCode, Flag, FrameType, PREFACE } from './frame.js';
+} from '../../../../tests/support/fixtures/transport/server-fixture.ts';
+import { concatBytes } from '../../../base/stdx/index.ts';
+import { ErrorCode, Flag, FrameType, PREFACE } from './frame.ts';
 
 const NONE = new Uint8Array(0);
 const HELLO = grpcMessage(Uint8Array.of(104, 105));

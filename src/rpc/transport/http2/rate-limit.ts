@@ -1,5 +1,5 @@
 /** A token bucket: `burst` at once, then `perSecond`. The clock is asked only when the bucket is empty. */
-import type { Clock } from '../../../base/platform/index.js';
+import type { Clock } from '../../../base/platform/index.ts';
 
 export class RateLimit {
   readonly #clock: Clock;

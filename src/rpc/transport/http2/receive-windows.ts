@@ -1,9 +1,9 @@
 /** What the peer may send on a connection and on its streams (RFC 9113, section 6.9). */
-import { writeRaw } from './control-frames.js';
-import { CONNECTION_WINDOW_BYTES, NARROW_STREAM_WINDOW_BYTES } from './limits.js';
-import type { Sender } from './sender.js';
-import { streamWindowFrame } from './settings.js';
-import type { Http2Stream } from './stream.js';
+import { writeRaw } from './control-frames.ts';
+import { CONNECTION_WINDOW_BYTES, NARROW_STREAM_WINDOW_BYTES } from './limits.ts';
+import type { Sender } from './sender.ts';
+import { streamWindowFrame } from './settings.ts';
+import type { Http2Stream } from './stream.ts';
 
 /** Sizes a connection's window. Credit cannot be taken back, so a new size takes effect as the old credit is used. */
 export interface WindowSizer {

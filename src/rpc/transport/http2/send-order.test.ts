@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import { SendOrder } from './send-order.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { SendOrder } from './send-order.ts';
 
 test('the order is that of a set', () => {
   const prng = new Prng(1);

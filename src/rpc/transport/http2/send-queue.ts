@@ -10,8 +10,8 @@ import {
   type FilePiece,
   loadPiece,
   takeBlock,
-} from '../../../base/stdx/index.js';
-import type { OutBuffer } from './out-buffer.js';
+} from '../../../base/stdx/index.ts';
+import type { OutBuffer } from './out-buffer.ts';
 
 const CHUNK_BYTES = 16_384;
 /** A queue begins with what it needs, often little for a client that does not read, and grows to whole chunks. */

@@ -7,16 +7,16 @@
  * the peer has read. A stream whose own window is shut is in no list: its WINDOW_UPDATE brings it back, so a peer that
  * opens many streams and no window costs no time.
  */
-import type { ByteWriter, Piece } from '../../../base/stdx/index.js';
-import { copyBytes, lengthOfPieces, putUint32BE } from '../../../base/stdx/index.js';
-import { Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from './frame.js';
-import type { HpackEncoder } from './hpack-encoder.js';
-import { FLUSH_BYTES, STREAM_QUEUE_BYTES_LOW, WINDOW_BYTES_DEFAULT } from './limits.js';
-import type { OutBuffer } from './out-buffer.js';
-import { SendOrder } from './send-order.js';
-import { QueueContent, SendQueue } from './send-queue.js';
-import { type PieceHolder, SharedPiece } from './shared-piece.js';
-import type { Http2Stream } from './stream.js';
+import type { ByteWriter, Piece } from '../../../base/stdx/index.ts';
+import { copyBytes, lengthOfPieces, putUint32BE } from '../../../base/stdx/index.ts';
+import { Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from './frame.ts';
+import type { HpackEncoder } from './hpack-encoder.ts';
+import { FLUSH_BYTES, STREAM_QUEUE_BYTES_LOW, WINDOW_BYTES_DEFAULT } from './limits.ts';
+import type { OutBuffer } from './out-buffer.ts';
+import { SendOrder } from './send-order.ts';
+import { QueueContent, SendQueue } from './send-queue.ts';
+import { type PieceHolder, SharedPiece } from './shared-piece.ts';
+import type { Http2Stream } from './stream.ts';
 
 /** Compressed-flag and length in front of each gRPC message. */
 export const MESSAGE_PREFIX_BYTES = 5;

@@ -1,13 +1,13 @@
 /** SETTINGS (RFC 9113, section 6.5): what a peer announces, and what we announce. */
-import { putUint32BE, readUint32BE } from '../../../base/stdx/index.js';
-import { ErrorCode, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from './frame.js';
+import { putUint32BE, readUint32BE } from '../../../base/stdx/index.ts';
+import { ErrorCode, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from './frame.ts';
 import {
   FRAME_BYTES_LIMIT,
   FRAME_BYTES_MAX,
   HEADER_LIST_BYTES_MAX,
   WINDOW_BYTES_DEFAULT,
   WINDOW_BYTES_LIMIT,
-} from './limits.js';
+} from './limits.ts';
 
 const SettingId = {
   HEADER_TABLE_SIZE: 1,

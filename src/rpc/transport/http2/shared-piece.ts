@@ -2,7 +2,7 @@
  * Bytes that wait in the queues of many connections, such as one event for all its watchers. They are counted once: for the
  * connection that has held them longest, and for the next one when that has sent them.
  */
-import type { MemoryPiece } from '../../../base/stdx/index.js';
+import type { MemoryPiece } from '../../../base/stdx/index.ts';
 
 /** The objects with which one queue refers to a shared piece. */
 export const SHARED_PIECE_BYTES = 600;

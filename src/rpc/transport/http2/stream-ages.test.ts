@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { StreamAges } from './stream-ages.js';
+import { StreamAges } from './stream-ages.ts';
 
 test('streams grow old together with those that were opened before the next look at the clock', () => {
   let now = 0;

@@ -2,7 +2,7 @@
  * Distinguishes older streams from newly opened ones by their ids. Only a sample of openings reads the clock,
  * and a stream between two samples counts as being as young as the later one.
  */
-import type { Clock } from '../../../base/platform/index.js';
+import type { Clock } from '../../../base/platform/index.ts';
 
 /** Client streams have odd ids: one opening in 64. */
 const SAMPLED_BITS = 127;

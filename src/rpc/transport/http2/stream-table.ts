@@ -1,6 +1,6 @@
 /** The open streams of a connection by id. The one opened last is kept apart: most reads are answered before the next. */
-import { RecentMap } from '../../../base/stdx/index.js';
-import type { Http2Stream } from './stream.js';
+import { RecentMap } from '../../../base/stdx/index.ts';
+import type { Http2Stream } from './stream.ts';
 
 /** Ids of the streams that one side opens are two apart. */
 const placeOf = (id: number): number => id >>> 1;

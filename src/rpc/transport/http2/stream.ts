@@ -1,7 +1,7 @@
 /** A stream of any kind (RFC 9113, section 5). Server calls and client calls extend it. */
-import { STREAM_QUEUE_BYTES_HIGH } from './limits.js';
-import type { Place } from './send-order.js';
-import type { SendQueue } from './send-queue.js';
+import { STREAM_QUEUE_BYTES_HIGH } from './limits.ts';
+import type { Place } from './send-order.ts';
+import type { SendQueue } from './send-queue.ts';
 
 export abstract class Http2Stream {
   /** 0 until a client call that had to wait is opened. */

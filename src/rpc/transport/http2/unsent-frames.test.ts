@@ -5,12 +5,12 @@ import {
   grpcMessage,
   type RawFrame,
   uint32,
-} from '../../../../tests/support/fixtures/transport/raw-peer.js';
-import { ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.js';
-import { concatBytes, Prng } from '../../../base/stdx/index.js';
-import type { StreamCall } from '../grpc/call.js';
-import { RESET_WAIT_MS } from '../grpc/limits.js';
-import { ErrorCode, FrameType } from './frame.js';
+} from '../../../../tests/support/fixtures/transport/raw-peer.ts';
+import { ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.ts';
+import { concatBytes, Prng } from '../../../base/stdx/index.ts';
+import type { StreamCall } from '../grpc/call.ts';
+import { RESET_WAIT_MS } from '../grpc/limits.ts';
+import { ErrorCode, FrameType } from './frame.ts';
 
 const HELLO = Uint8Array.of(104, 105);
 const reset = (id: number): Uint8Array => frame(FrameType.RST_STREAM, 0, id, uint32(ErrorCode.CANCEL));

@@ -3,8 +3,8 @@
  * attack: Node.js gives up its connection after about a thousand. It provokes them itself, because it cancels a call
  * by ending it and then resetting it, and the end is answered before the reset is parsed.
  */
-import { Flag, FRAME_HEADER_BYTES, FrameType, readUint31 } from './frame.js';
-import { changesTable } from './hpack-encoder.js';
+import { Flag, FRAME_HEADER_BYTES, FrameType, readUint31 } from './frame.ts';
+import { changesTable } from './hpack-encoder.ts';
 
 /** Frames in a buffer, with pieces of their payloads that belong at certain positions of it. */
 export interface UnsentOutput {

@@ -1,6 +1,6 @@
 /** DeleteRangeRequest by offsets: a reused object that names where in the caller's buffer key and range end are. */
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { enterBytes, nextKey, readBool, reader, skipUnknown } from './request-reader.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { enterBytes, nextKey, readBool, reader, skipUnknown } from './request-reader.ts';
 
 export class DeleteRangeRequestView {
   /** The buffer that the offsets are about. Absent bytes have start = end. */

@@ -3,10 +3,10 @@
  * otherwise may read it. Only those fields, in that order, are recognised. Any other transaction goes to
  * `decodeTxnRequest`.
  */
-import { ByteReader, MalformedError } from '../../../base/stdx/index.js';
-import { CompareTarget } from '../rpc-kv.js';
-import { PutRequestView } from './put-request.js';
-import { TxnKey } from './txn-keys.js';
+import { ByteReader, MalformedError } from '../../../base/stdx/index.ts';
+import { CompareTarget } from '../rpc-kv.ts';
+import { PutRequestView } from './put-request.ts';
+import { TxnKey } from './txn-keys.ts';
 
 export class GuardedPutView {
   /** The key that is compared; never empty. */

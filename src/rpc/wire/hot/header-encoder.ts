@@ -2,7 +2,7 @@
  * Encodes the header of every response. The two ids never change while a member runs, so they are encoded
  * once.
  */
-import { ByteWriter } from '../../../base/stdx/index.js';
+import { ByteWriter } from '../../../base/stdx/index.ts';
 
 /** Tag, length, two ids, and two numbers with their tags: what one header takes at most. */
 const HEADER_BYTES_MAX = 2 + 4 * 11;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { ByteWriter, MalformedError, Prng } from '../../../base/stdx/index.js';
-import { ResponseHeader } from '../header.js';
-import type { MessageType } from '../message.js';
+import { ByteWriter, MalformedError, Prng } from '../../../base/stdx/index.ts';
+import { ResponseHeader } from '../header.ts';
+import type { MessageType } from '../message.ts';
 import {
   CompactionResponse,
   Compare,
@@ -11,12 +11,12 @@ import {
   RangeRequest,
   RequestOp,
   TxnRequest,
-} from '../rpc-kv.js';
-import { DeleteRangeRequestView } from './delete-range-request.js';
-import { HeaderEncoder } from './header-encoder.js';
-import { PutRequestView } from './put-request.js';
-import { RangeRequestView } from './range-request.js';
-import { decodeTxnRequest } from './txn-request.js';
+} from '../rpc-kv.ts';
+import { DeleteRangeRequestView } from './delete-range-request.ts';
+import { HeaderEncoder } from './header-encoder.ts';
+import { PutRequestView } from './put-request.ts';
+import { RangeRequestView } from './range-request.ts';
+import { decodeTxnRequest } from './txn-request.ts';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 20240601);
 const ROUNDS = 20_000;

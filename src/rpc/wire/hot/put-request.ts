@@ -1,6 +1,6 @@
 /** PutRequest by offsets: a reused object that names where in the caller's buffer the key and the value are. */
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { enterBytes, nextKey, readBool, reader, readId, skipUnknown } from './request-reader.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { enterBytes, nextKey, readBool, reader, readId, skipUnknown } from './request-reader.ts';
 
 const NO_LEASE = 0n;
 

@@ -1,5 +1,5 @@
 /** RangeRequest by offsets: a reused object that names where in the caller's buffer key and range end are. */
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
 import {
   enterBytes,
   nextKey,
@@ -8,7 +8,7 @@ import {
   reader,
   readInt64,
   skipUnknown,
-} from './request-reader.js';
+} from './request-reader.ts';
 
 export class RangeRequestView {
   /** The buffer that the offsets are about. Absent bytes have start = end. */

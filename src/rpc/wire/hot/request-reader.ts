@@ -2,8 +2,8 @@
  * The common part of the hot decoders: one reader for all of them (they never nest and never keep it), and the strict
  * field checks of the table codec.
  */
-import { ByteReader } from '../../../base/stdx/index.js';
-import { readEnum, readKey, readLength, skipValue, WIRE_LENGTH, WIRE_VARINT, wrongWireType } from '../tag.js';
+import { ByteReader } from '../../../base/stdx/index.ts';
+import { readEnum, readKey, readLength, skipValue, WIRE_LENGTH, WIRE_VARINT, wrongWireType } from '../tag.ts';
 
 export const reader = new ByteReader();
 

@@ -3,8 +3,8 @@
  * and the operations are read by the views of this folder. The rare message that gives a oneof member twice, which
  * calls for merging, goes to the table codec as a whole.
  */
-import { ByteReader, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.js';
-import { MESSAGE_DEPTH_MAX } from '../limits.js';
+import { ByteReader, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.ts';
+import { MESSAGE_DEPTH_MAX } from '../limits.ts';
 import {
   Compare,
   type DeleteRangeRequest,
@@ -12,11 +12,11 @@ import {
   type RangeRequest,
   RequestOp,
   type TxnRequest,
-} from '../rpc-kv.js';
-import { readEnum, readKey, readLength, skipValue, WIRE_LENGTH, wrongWireType } from '../tag.js';
-import { DeleteRangeRequestView } from './delete-range-request.js';
-import { PutRequestView } from './put-request.js';
-import { RangeRequestView } from './range-request.js';
+} from '../rpc-kv.ts';
+import { readEnum, readKey, readLength, skipValue, WIRE_LENGTH, wrongWireType } from '../tag.ts';
+import { DeleteRangeRequestView } from './delete-range-request.ts';
+import { PutRequestView } from './put-request.ts';
+import { RangeRequestView } from './range-request.ts';
 
 const put = new PutRequestView();
 const range = new RangeRequestView();

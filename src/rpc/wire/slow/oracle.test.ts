@@ -3,30 +3,30 @@
  * must agree on every message, both ways, and noise must be refused or read, never crash or hang.
  */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { loadSync, type MessageTypeDefinition, type MethodDefinition } from '@grpc/proto-loader';
-import { damage, randomRecord } from '../../../../tests/support/harness/clients/random-record.js';
-import { MalformedError, Prng } from '../../../base/stdx/index.js';
-import { INSPECTION_METHODS } from '../../../clients/client/index.js';
-import * as auth from '../auth.js';
-import { Kind, type MessageCodec } from '../field.js';
-import * as header from '../header.js';
-import * as kv from '../kv.js';
-import { type MessageField, MessageType } from '../message.js';
-import * as rpcAuth from '../rpc-auth.js';
-import * as rpcCluster from '../rpc-cluster.js';
-import * as rpcCondition from '../rpc-condition.js';
-import * as rpcElection from '../rpc-election.js';
-import * as rpcHealth from '../rpc-health.js';
-import * as rpcInspection from '../rpc-inspection.js';
-import * as rpcKv from '../rpc-kv.js';
-import * as rpcLease from '../rpc-lease.js';
-import * as rpcLock from '../rpc-lock.js';
-import * as rpcMaintenance from '../rpc-maintenance.js';
-import { RPC_METHODS } from '../rpc-methods.js';
-import * as rpcSlowRequests from '../rpc-slow-requests.js';
-import * as rpcWatch from '../rpc-watch.js';
+import { damage, randomRecord } from '../../../../tests/support/harness/clients/random-record.ts';
+import { MalformedError, Prng } from '../../../base/stdx/index.ts';
+import { INSPECTION_METHODS } from '../../../clients/client/index.ts';
+import * as auth from '../auth.ts';
+import { Kind, type MessageCodec } from '../field.ts';
+import * as header from '../header.ts';
+import * as kv from '../kv.ts';
+import { type MessageField, MessageType } from '../message.ts';
+import * as rpcAuth from '../rpc-auth.ts';
+import * as rpcCluster from '../rpc-cluster.ts';
+import * as rpcCondition from '../rpc-condition.ts';
+import * as rpcElection from '../rpc-election.ts';
+import * as rpcHealth from '../rpc-health.ts';
+import * as rpcInspection from '../rpc-inspection.ts';
+import * as rpcKv from '../rpc-kv.ts';
+import * as rpcLease from '../rpc-lease.ts';
+import * as rpcLock from '../rpc-lock.ts';
+import * as rpcMaintenance from '../rpc-maintenance.ts';
+import { RPC_METHODS } from '../rpc-methods.ts';
+import * as rpcSlowRequests from '../rpc-slow-requests.ts';
+import * as rpcWatch from '../rpc-watch.ts';
 
 type Rec = Record<string, unknown>;
 type AnyType = MessageType<unknown>;
@@ -56,23 +56,12 @@ const TYPES: readonly AnyType[] = MODULES.flatMap((module) =>
   Object.values(module as Rec).filter((value) => value instanceof MessageType),
 );
 
-/** The compiled test lies in a build folder of any depth; proto/ is beside package.json. */
-function protoFolder(): string {
-  for (let up = '.'; ; up += '/..') {
-    const folder = fileURLToPath(new URL(`${up}/proto`, import.meta.url));
-    try {
-      loadSync('kv.proto', { includeDirs: [folder] });
-      return folder;
-    } catch (error) {
-      if (folder === '/proto') throw error;
-    }
-  }
-}
+const PROTO_FOLDER = join(import.meta.dirname, '../../../../proto');
 
 const definitions = loadSync(
   ['rpc.proto', 'v3election.proto', 'v3lock.proto', 'health.proto', 'inspection.proto'],
   {
-    includeDirs: [protoFolder()],
+    includeDirs: [PROTO_FOLDER],
     keepCase: true,
     longs: String,
     defaults: true,

@@ -1,17 +1,17 @@
 /** The cluster's operator: bootstraps it, and adds, promotes and removes machines through the API of a member. */
 
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import type { ConfChange } from '../../../raft/index.js';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import type { ConfChange } from '../../../raft/index.ts';
 import {
   MemberAddRequest,
   MemberChange,
   MemberPromoteRequest,
   MemberRemoveRequest,
   MoveLeaderRequest,
-} from '../../../rpc/wire/index.js';
-import { encodeMemberJson } from '../../../store/formats/index.js';
-import { foundingStart, joiningStart, type SimHost } from '../../sim/index.js';
-import type { LabWorld } from '../world/lab-world.js';
+} from '../../../rpc/wire/index.ts';
+import { encodeMemberJson } from '../../../store/formats/index.ts';
+import { foundingStart, joiningStart, type SimHost } from '../../sim/index.ts';
+import type { LabWorld } from '../world/lab-world.ts';
 
 const PATHS = {
   add: '/etcdserverpb.Cluster/MemberAdd',

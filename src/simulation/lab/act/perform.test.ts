@@ -1,11 +1,11 @@
 /** Every action does to the cluster what it says, seen in the views. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { LabRun } from '../run/lab-run.js';
-import type { LabAction } from '../script/action.js';
-import { type LabOptions, labScript } from '../script/script.js';
-import type { MemberView } from '../view/member-view.js';
-import type { LabView } from '../view/view.js';
+import { LabRun } from '../run/lab-run.ts';
+import type { LabAction } from '../script/action.ts';
+import { type LabOptions, labScript } from '../script/script.ts';
+import type { MemberView } from '../view/member-view.ts';
+import type { LabView } from '../view/view.ts';
 
 const WAIT_MS = 60_000;
 

@@ -3,12 +3,12 @@
  * no effect.
  */
 
-import { unreachable } from '../../../base/stdx/index.js';
-import type { SimHost } from '../../sim/index.js';
-import { FORCED_CAMPAIGN } from '../record/failover-notes.js';
-import type { LabAction } from '../script/action.js';
-import type { OperationKind } from '../view/operation-view.js';
-import type { Stage } from './stage.js';
+import { unreachable } from '../../../base/stdx/index.ts';
+import type { SimHost } from '../../sim/index.ts';
+import { FORCED_CAMPAIGN } from '../record/failover-notes.ts';
+import type { LabAction } from '../script/action.ts';
+import type { OperationKind } from '../view/operation-view.ts';
+import type { Stage } from './stage.ts';
 
 type ClientAction = Extract<LabAction, { via: number; key: string }>;
 

@@ -1,8 +1,8 @@
 /** All that actions work on. */
-import type { LabClient } from '../client/lab-client.js';
-import type { MessageViewBuilder } from '../view/message-view-builder.js';
-import type { LabWorld } from '../world/lab-world.js';
-import type { Operator } from './operator.js';
+import type { LabClient } from '../client/lab-client.ts';
+import type { MessageViewBuilder } from '../view/message-view-builder.ts';
+import type { LabWorld } from '../world/lab-world.ts';
+import type { Operator } from './operator.ts';
 
 export interface Stage {
   readonly world: LabWorld;

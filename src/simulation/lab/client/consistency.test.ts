@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Consistency, type ReadResult } from './consistency.js';
+import { Consistency, type ReadResult } from './consistency.ts';
 
 test('a response is stale if it is older than a write that was acknowledged before the request', () => {
   const consistency = new Consistency();

@@ -3,7 +3,7 @@
  * acknowledged writes are not lost. This check is for display; the simulator checks whole histories against a
  * model.
  */
-import { Violation } from '../../sim/index.js';
+import { Violation } from '../../sim/index.ts';
 
 /** The newest acknowledged change of a key. */
 interface Acknowledged {

@@ -1,6 +1,6 @@
 /** The clients of a run: each operation is one call to one member, as a program would make it. */
 
-import { decodeUtf8, encodeUtf8 } from '../../../base/stdx/index.js';
+import { decodeUtf8, encodeUtf8 } from '../../../base/stdx/index.ts';
 import {
   CompactionRequest,
   CompactionResponse,
@@ -18,14 +18,14 @@ import {
   type ResponseHeader,
   TxnRequest,
   TxnResponse,
-} from '../../../rpc/wire/index.js';
-import type { SimHost } from '../../sim/index.js';
-import { Violation } from '../../sim/index.js';
-import { OPERATIONS_MAX } from '../limits.js';
-import { shownText } from '../view/text.js';
-import { Consistency, type Floor } from './consistency.js';
-import type { Moment, OpenOperation, OperationRequest } from './open-operation.js';
-import type { OperationLog } from './operation-log.js';
+} from '../../../rpc/wire/index.ts';
+import type { SimHost } from '../../sim/index.ts';
+import { Violation } from '../../sim/index.ts';
+import { OPERATIONS_MAX } from '../limits.ts';
+import { shownText } from '../view/text.ts';
+import { Consistency, type Floor } from './consistency.ts';
+import type { Moment, OpenOperation, OperationRequest } from './open-operation.ts';
+import type { OperationLog } from './operation-log.ts';
 
 const PATHS = {
   put: '/etcdserverpb.KV/Put',

@@ -6,8 +6,8 @@ import type {
   OperationStepName,
   OperationStepView,
   OperationView,
-} from '../view/operation-view.js';
-import { keptList, keptObject } from '../view/same.js';
+} from '../view/operation-view.ts';
+import { keptList, keptObject } from '../view/same.ts';
 
 const CHANGE_STEPS: readonly OperationStepName[] = [
   'received',

@@ -3,13 +3,13 @@
  * what their logs hold.
  */
 
-import { compareSlices } from '../../../base/stdx/index.js';
-import { type Entry, EntryKind, type ProposedEntry } from '../../../raft/index.js';
-import type { MemberView } from '../view/member-view.js';
-import type { OperationView } from '../view/operation-view.js';
-import type { RequestReader } from '../view/request-reader.js';
-import type { NodeProbe, ProbeListener } from '../world/node-probe.js';
-import { type Moment, OpenOperation, type OperationRequest } from './open-operation.js';
+import { compareSlices } from '../../../base/stdx/index.ts';
+import { type Entry, EntryKind, type ProposedEntry } from '../../../raft/index.ts';
+import type { MemberView } from '../view/member-view.ts';
+import type { OperationView } from '../view/operation-view.ts';
+import type { RequestReader } from '../view/request-reader.ts';
+import type { NodeProbe, ProbeListener } from '../world/node-probe.ts';
+import { type Moment, OpenOperation, type OperationRequest } from './open-operation.ts';
 
 /** Operations that are followed at a time, unless more are open. */
 const WATCHED_MAX = 30;

@@ -2,9 +2,9 @@
  * Mutants of consensus itself, put around the raft node that a member drives. Each changes the events that go into the node,
  * the updates that come out of it, or its state between two events; the product has no switch for any of these.
  */
-import { type Message, NOBODY, type RaftCore, RaftNode } from '../../../raft/index.js';
-import type { NodeWrapper, WrappedNode } from '../../sim/index.js';
-import type { MutantName } from '../script/mutant-name.js';
+import { type Message, NOBODY, type RaftCore, RaftNode } from '../../../raft/index.ts';
+import type { NodeWrapper, WrappedNode } from '../../sim/index.ts';
+import type { MutantName } from '../script/mutant-name.ts';
 
 type Mutant = (core: RaftCore) => NodeWrapper;
 

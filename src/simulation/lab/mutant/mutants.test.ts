@@ -1,11 +1,11 @@
 /** Each rule that can be switched off is one that something rests on: with it the scenario is sound, without it it is not. */
 import assert from 'node:assert/strict';
-import { test } from '../../../../tests/support/fixtures/unhooked-test.js';
-import { LabRun } from '../run/lab-run.js';
-import type { LabAction } from '../script/action.js';
-import { MUTANT_NAMES, type MutantName } from '../script/mutant-name.js';
-import { type LabOptions, labScript, type TimedAction } from '../script/script.js';
-import type { InvariantName, LabView } from '../view/view.js';
+import { test } from '../../../../tests/support/fixtures/unhooked-test.ts';
+import { LabRun } from '../run/lab-run.ts';
+import type { LabAction } from '../script/action.ts';
+import { MUTANT_NAMES, type MutantName } from '../script/mutant-name.ts';
+import { type LabOptions, labScript, type TimedAction } from '../script/script.ts';
+import type { InvariantName, LabView } from '../view/view.ts';
 
 interface Scenario {
   /** Switched off in the healthy run, on in the other. */

@@ -1,6 +1,6 @@
 /** Mutants between a member and its disk or backend. */
-import { ackBeforeDurable, type PortWrappers, splitCommit, volatileCache } from '../../sim/index.js';
-import type { MutantName } from '../script/mutant-name.js';
+import { ackBeforeDurable, type PortWrappers, splitCommit, volatileCache } from '../../sim/index.ts';
+import type { MutantName } from '../script/mutant-name.ts';
 
 export function wrappersOf(mutants: readonly MutantName[]): PortWrappers {
   return {

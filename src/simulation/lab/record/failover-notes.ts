@@ -1,7 +1,7 @@
 /** Explains failover in the event list. Raft's trace cannot, because the member decides these things outside Raft. */
-import type { RaftCore, RaftEvent, TraceEvent } from '../../../raft/index.js';
-import type { NodeWrapper } from '../../sim/index.js';
-import type { FailoverEvent, LabTraceEvent } from '../view/failover-event.js';
+import type { RaftCore, RaftEvent, TraceEvent } from '../../../raft/index.ts';
+import type { NodeWrapper } from '../../sim/index.ts';
+import type { FailoverEvent, LabTraceEvent } from '../view/failover-event.ts';
 
 /** The event of the `campaign` action, which stands for a timer that runs out. It is recognised by its identity. */
 export const FORCED_CAMPAIGN: RaftEvent = { kind: 'campaign' };

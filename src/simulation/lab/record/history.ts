@@ -1,10 +1,10 @@
 /** All views of a run, and marks on its time line. Unchanged parts of views are shared, so each costs little. */
-import { assert } from '../../../base/stdx/index.js';
-import { EVENTS_FORGOTTEN_AT_ONCE, EVENTS_KEPT_MAX } from '../limits.js';
-import type { LabEventCause, LabMark, MarkKind, MemberSpan } from '../view/event-view.js';
-import type { LabTraceEvent } from '../view/failover-event.js';
-import type { MemberView } from '../view/member-view.js';
-import type { LabView } from '../view/view.js';
+import { assert } from '../../../base/stdx/index.ts';
+import { EVENTS_FORGOTTEN_AT_ONCE, EVENTS_KEPT_MAX } from '../limits.ts';
+import type { LabEventCause, LabMark, MarkKind, MemberSpan } from '../view/event-view.ts';
+import type { LabTraceEvent } from '../view/failover-event.ts';
+import type { MemberView } from '../view/member-view.ts';
+import type { LabView } from '../view/view.ts';
 
 /** A line of the core's trace, formatted when it is asked for. */
 export interface TracedEvent {

@@ -1,9 +1,9 @@
 /** Violations of a run, each kind of message once. */
-import type { RaftCore } from '../../../raft/index.js';
-import { type AppliedLog, Violation } from '../../sim/index.js';
-import { VIOLATIONS_MAX } from '../limits.js';
-import type { Directory } from '../view/directory.js';
-import type { InvariantName, ViolationView } from '../view/view.js';
+import type { RaftCore } from '../../../raft/index.ts';
+import { type AppliedLog, Violation } from '../../sim/index.ts';
+import { VIOLATIONS_MAX } from '../limits.ts';
+import type { Directory } from '../view/directory.ts';
+import type { InvariantName, ViolationView } from '../view/view.ts';
 
 /** Entries that are compared with what others have applied when a leader is elected. */
 const COMPARED_MAX = 500;

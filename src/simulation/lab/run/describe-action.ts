@@ -1,4 +1,4 @@
-import type { LabAction } from '../script/action.js';
+import type { LabAction } from '../script/action.ts';
 
 /** Formats an action for lists and fingerprints: `crash member=2 losesUnsynced=true`. */
 export function describeAction(action: LabAction): string {

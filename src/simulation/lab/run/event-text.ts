@@ -1,7 +1,7 @@
-import type { Recorder } from '../record/recorder.js';
-import type { LabEvent } from '../view/event-view.js';
-import { formatLabTrace } from '../view/failover-event.js';
-import { traceValues } from '../view/trace-values.js';
+import type { Recorder } from '../record/recorder.ts';
+import type { LabEvent } from '../view/event-view.ts';
+import { formatLabTrace } from '../view/failover-event.ts';
+import { traceValues } from '../view/trace-values.ts';
 
 /** An event of a run, with the core's trace formatted as text. */
 export function eventView({ history, directory }: Recorder, event: number): LabEvent {

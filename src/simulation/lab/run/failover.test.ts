@@ -1,10 +1,10 @@
 /** Failover as the Lab shows it: what happens to a waiting write, and how the event list explains the election. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LabAction } from '../script/action.js';
-import { type LabOptions, labScript } from '../script/script.js';
-import type { TraceLine } from '../view/event-view.js';
-import { LabRun } from './lab-run.js';
+import type { LabAction } from '../script/action.ts';
+import { type LabOptions, labScript } from '../script/script.ts';
+import type { TraceLine } from '../view/event-view.ts';
+import { LabRun } from './lab-run.ts';
 
 const FAULT_MS = 2000;
 /** Long enough for a lost write to time out. */

@@ -1,4 +1,4 @@
-import type { EventQueue } from '../../sim/index.js';
+import type { EventQueue } from '../../sim/index.ts';
 
 /** A member's work at the end of an event-loop iteration belongs to the event that began the iteration. */
 const LABELS: ReadonlySet<string | undefined> = new Set(['turn', 'wrapper']);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { labScript } from '../script/script.js';
-import type { LabView } from '../view/view.js';
-import { LabRun } from './lab-run.js';
+import { labScript } from '../script/script.ts';
+import type { LabView } from '../view/view.ts';
+import { LabRun } from './lab-run.ts';
 
 function leaderOf(view: LabView): number {
   return view.members.find(({ role, state }) => role === 'leader' && state === 'up')?.id ?? 0;

@@ -3,10 +3,10 @@
  * (`tests/features/lab`).
  */
 import assert from 'node:assert/strict';
-import { test } from '../../../../tests/support/fixtures/unhooked-test.js';
-import { decodeFragment, encodeScript } from '../script/link.js';
-import { RANDOM_SCRIPT_MS, randomScript } from '../script/random-script.js';
-import { LabRun } from './lab-run.js';
+import { test } from '../../../../tests/support/fixtures/unhooked-test.ts';
+import { decodeFragment, encodeScript } from '../script/link.ts';
+import { RANDOM_SCRIPT_MS, randomScript } from '../script/random-script.ts';
+import { LabRun } from './lab-run.ts';
 
 const SCRIPTS = Number(process.env['QUOIN_LAB_SCRIPTS'] ?? 6);
 const END_MS = RANDOM_SCRIPT_MS + 1000;

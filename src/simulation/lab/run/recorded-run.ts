@@ -1,9 +1,9 @@
 /** The part that all runs with a recorder share. */
-import type { Recorder } from '../record/recorder.js';
-import type { LabEvent } from '../view/event-view.js';
-import type { LabView } from '../view/view.js';
-import { eventView } from './event-text.js';
-import type { RunGoal, RunHistory, RunStop, ViewableRun } from './viewable-run.js';
+import type { Recorder } from '../record/recorder.ts';
+import type { LabEvent } from '../view/event-view.ts';
+import type { LabView } from '../view/view.ts';
+import { eventView } from './event-text.ts';
+import type { RunGoal, RunHistory, RunStop, ViewableRun } from './viewable-run.ts';
 
 export abstract class RecordedRun implements ViewableRun {
   protected readonly recorder: Recorder;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import type { Disk } from '../../../base/platform/index.js';
-import { diskWith, fileWith, simulate } from '../../sim/index.js';
-import { SimRun } from './sim-run.js';
+import type { Disk } from '../../../base/platform/index.ts';
+import { diskWith, fileWith, simulate } from '../../sim/index.ts';
+import { SimRun } from './sim-run.ts';
 
 const MINUTES = 0.02;
 const sha1 = (bytes: Uint8Array): Uint8Array => createHash('sha1').update(bytes).digest();

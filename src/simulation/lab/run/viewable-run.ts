@@ -1,7 +1,7 @@
 /** A run that can be looked at and wound back and forth, made by a script or by a simulation. */
-import type { LabEvent, LabMark, MemberSpan, MessageTrack } from '../view/event-view.js';
-import type { OperationView } from '../view/operation-view.js';
-import type { LabView } from '../view/view.js';
+import type { LabEvent, LabMark, MemberSpan, MessageTrack } from '../view/event-view.ts';
+import type { OperationView } from '../view/operation-view.ts';
+import type { LabView } from '../view/view.ts';
 
 /** The run stops at whichever goal comes first. Without a goal it continues until no events are left. */
 export interface RunGoal {

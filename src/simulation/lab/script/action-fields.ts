@@ -1,5 +1,5 @@
 /** The form of each action: its fields in order, as links carry them. Kinds are only ever added at the end. */
-import type { LabActionKind } from './action.js';
+import type { LabActionKind } from './action.ts';
 
 export type FieldType =
   'member' | 'boolean' | 'milliseconds' | 'text' | 'message' | 'rate' | 'groups' | 'joint-change';

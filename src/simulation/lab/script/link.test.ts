@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import { QUOIN_VERSION as release } from '../../../rpc/wire/index.js';
-import type { LabAction } from './action.js';
-import { ACTION_FIELDS, ACTION_KINDS, type FieldType } from './action-fields.js';
-import { decodeFragment, encodeScript, encodeSimLink, LinkError } from './link.js';
-import { randomScript } from './random-script.js';
-import { type LabScript, labScript } from './script.js';
-import { assertScript, ScriptError } from './validate.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { QUOIN_VERSION as release } from '../../../rpc/wire/index.ts';
+import type { LabAction } from './action.ts';
+import { ACTION_FIELDS, ACTION_KINDS, type FieldType } from './action-fields.ts';
+import { decodeFragment, encodeScript, encodeSimLink, LinkError } from './link.ts';
+import { randomScript } from './random-script.ts';
+import { type LabScript, labScript } from './script.ts';
+import { assertScript, ScriptError } from './validate.ts';
 
 const VALUES: Readonly<Record<FieldType, unknown>> = {
   member: 3,

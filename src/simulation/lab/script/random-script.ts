@@ -1,8 +1,8 @@
 /** Random scripts, used to prove that a script gives the same run on every platform. */
-import { Prng } from '../../../base/stdx/index.js';
-import type { LabAction } from './action.js';
-import { MUTANT_NAMES } from './mutant-name.js';
-import { DEFAULT_LAB_OPTIONS, type LabOptions, type LabScript, type TimedAction } from './script.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import type { LabAction } from './action.ts';
+import { MUTANT_NAMES } from './mutant-name.ts';
+import { DEFAULT_LAB_OPTIONS, type LabOptions, type LabScript, type TimedAction } from './script.ts';
 
 /** Simulated time over which the actions are spread; a run of a little more shows them all. */
 export const RANDOM_SCRIPT_MS = 6000;

@@ -2,8 +2,8 @@
  * A run of the Lab as a value: seed, options and what was done when. Equal scripts give equal runs, on every platform
  * of one release, so a script is all that a link carries.
  */
-import type { LabAction } from './action.js';
-import type { MutantName } from './mutant-name.js';
+import type { LabAction } from './action.ts';
+import type { MutantName } from './mutant-name.ts';
 
 export interface LabOptions {
   /** Ask before campaigning (thesis 9.6). */

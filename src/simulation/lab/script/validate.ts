@@ -1,10 +1,10 @@
 /** Validates a script: it may come out of a mistyped link. */
-import { LEADER_PRIORITY_MAX } from '../../../member/server/index.js';
-import { ACTIONS_MAX, MEMBERS_MAX, SIZE_MAX, SIZE_MIN, TEXT_CHARS_MAX } from '../limits.js';
-import type { LabAction } from './action.js';
-import { ACTION_FIELDS, type FieldType } from './action-fields.js';
-import { MUTANT_NAMES } from './mutant-name.js';
-import { DEFAULT_LAB_OPTIONS, type LabOptions, type LabScript, type TimedAction } from './script.js';
+import { LEADER_PRIORITY_MAX } from '../../../member/server/index.ts';
+import { ACTIONS_MAX, MEMBERS_MAX, SIZE_MAX, SIZE_MIN, TEXT_CHARS_MAX } from '../limits.ts';
+import type { LabAction } from './action.ts';
+import { ACTION_FIELDS, type FieldType } from './action-fields.ts';
+import { MUTANT_NAMES } from './mutant-name.ts';
+import { DEFAULT_LAB_OPTIONS, type LabOptions, type LabScript, type TimedAction } from './script.ts';
 
 /** The script is invalid. */
 export class ScriptError extends Error {

@@ -1,6 +1,6 @@
-import { type ConfState, EMPTY_CONF_STATE } from '../../../raft/index.js';
-import type { Directory } from './directory.js';
-import type { ConfigurationView } from './member-view.js';
+import { type ConfState, EMPTY_CONF_STATE } from '../../../raft/index.ts';
+import type { Directory } from './directory.ts';
+import type { ConfigurationView } from './member-view.ts';
 
 export const NO_CONFIGURATION: ConfigurationView = {
   voters: [],

@@ -1,5 +1,5 @@
 /** Which number a raft id belongs to: the Lab numbers machines from 1, raft knows members by hashes. */
-import type { SimNetwork } from '../../sim/index.js';
+import type { SimNetwork } from '../../sim/index.ts';
 
 /** Learns from a member list. */
 interface ListedMember {

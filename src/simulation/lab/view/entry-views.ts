@@ -1,7 +1,7 @@
 /** Entries as they are shown, each made once: all members that hold an entry show the same object. */
 
-import { equalBytes } from '../../../base/stdx/index.js';
-import { decodeConfChange, type Entry, EntryKind } from '../../../raft/index.js';
+import { equalBytes } from '../../../base/stdx/index.ts';
+import { decodeConfChange, type Entry, EntryKind } from '../../../raft/index.ts';
 import {
   CompactionRequest,
   DeleteRangeRequest,
@@ -9,11 +9,11 @@ import {
   PutRequest,
   type ReplicatedRequestView,
   RequestKind,
-} from '../../../rpc/wire/index.js';
-import type { Directory } from './directory.js';
-import type { EntryView } from './member-view.js';
-import type { RequestReader } from './request-reader.js';
-import { shownText } from './text.js';
+} from '../../../rpc/wire/index.ts';
+import type { Directory } from './directory.ts';
+import type { EntryView } from './member-view.ts';
+import type { RequestReader } from './request-reader.ts';
+import { shownText } from './text.ts';
 
 interface Known {
   readonly data: Uint8Array;

@@ -1,4 +1,4 @@
-import type { LabTraceEvent } from './failover-event.js';
+import type { LabTraceEvent } from './failover-event.ts';
 
 export type LabEventCause =
   'start' | 'message' | 'timer' | 'disk' | 'client' | 'snapshot' | 'action' | 'member';

@@ -1,5 +1,5 @@
 /** The lines about failover that the Lab adds to Raft's trace. */
-import { formatTrace, type NodeId, type Role, type TraceEvent } from '../../../raft/index.js';
+import { formatTrace, type NodeId, type Role, type TraceEvent } from '../../../raft/index.ts';
 
 export type FailoverEvent = { readonly id: NodeId; readonly term: number } & (
   | { readonly kind: 'leader-lost'; readonly reason: 'leader-refuses' | 'leader-silent' }

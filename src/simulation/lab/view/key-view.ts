@@ -1,8 +1,8 @@
-import type { Store } from '../../../store/mvcc/index.js';
-import { KEYS_SHOWN } from '../limits.js';
-import type { KeyView } from './member-view.js';
-import { keptList, keptObject } from './same.js';
-import { shownText } from './text.js';
+import type { Store } from '../../../store/mvcc/index.ts';
+import { KEYS_SHOWN } from '../limits.ts';
+import type { KeyView } from './member-view.ts';
+import { keptList, keptObject } from './same.ts';
+import { shownText } from './text.ts';
 
 const EVERYTHING = new Uint8Array([0]);
 

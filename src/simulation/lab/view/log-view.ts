@@ -1,7 +1,7 @@
-import type { Entry, RaftCore } from '../../../raft/index.js';
-import { LOG_ENTRIES_SHOWN } from '../limits.js';
-import type { EntryViews } from './entry-views.js';
-import type { EntryView } from './member-view.js';
+import type { Entry, RaftCore } from '../../../raft/index.ts';
+import { LOG_ENTRIES_SHOWN } from '../limits.ts';
+import type { EntryViews } from './entry-views.ts';
+import type { EntryView } from './member-view.ts';
 
 /** The newest entries of a member's log. Logs that end alike are alike (thesis 3.5), so only the end is compared. */
 export class LogViewBuilder {

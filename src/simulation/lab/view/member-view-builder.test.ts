@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { test } from '../../../../tests/support/fixtures/unhooked-test.js';
-import { LabRun } from '../run/lab-run.js';
-import { labScript } from '../script/script.js';
+import { test } from '../../../../tests/support/fixtures/unhooked-test.ts';
+import { LabRun } from '../run/lab-run.ts';
+import { labScript } from '../script/script.ts';
 
 for (const losesUnsynced of [false, true]) {
   const crash = losesUnsynced ? 'a power failure' : 'a kill';

@@ -1,14 +1,14 @@
 /** Observes one machine and its member, and rebuilds only the parts of the view that have changed. */
-import type { RaftCore } from '../../../raft/index.js';
-import { readStoredLog, type SimHost, type StoredLog } from '../../sim/index.js';
-import type { NodeProbe } from '../world/node-probe.js';
-import { ConfigurationViewBuilder, NO_CONFIGURATION } from './configuration-view.js';
-import type { Directory } from './directory.js';
-import type { EntryViews } from './entry-views.js';
-import { KeyViewBuilder } from './key-view.js';
-import { LogViewBuilder } from './log-view.js';
-import type { MemberState, MemberView, ProgressView, TimerView } from './member-view.js';
-import { keptList, sameFields } from './same.js';
+import type { RaftCore } from '../../../raft/index.ts';
+import { readStoredLog, type SimHost, type StoredLog } from '../../sim/index.ts';
+import type { NodeProbe } from '../world/node-probe.ts';
+import { ConfigurationViewBuilder, NO_CONFIGURATION } from './configuration-view.ts';
+import type { Directory } from './directory.ts';
+import type { EntryViews } from './entry-views.ts';
+import { KeyViewBuilder } from './key-view.ts';
+import { LogViewBuilder } from './log-view.ts';
+import type { MemberState, MemberView, ProgressView, TimerView } from './member-view.ts';
+import { keptList, sameFields } from './same.ts';
 
 /** Timers that start less than this apart are the same one: sums of ticks are not exact. */
 const TIMER_TOLERANCE_MS = 0.5;

@@ -1,4 +1,4 @@
-import type { ProgressState, Role } from '../../../raft/index.js';
+import type { ProgressState, Role } from '../../../raft/index.ts';
 
 /**
  * `starting`: reading its disk. `joining`: participating, but not yet published or serving clients. `paused`:

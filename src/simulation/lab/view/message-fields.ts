@@ -1,7 +1,7 @@
 /** A message's fields as text, in the order of the protocol. */
-import type { Entry } from '../../../raft/index.js';
-import type { Directory } from './directory.js';
-import type { MessageField, PeerMessage } from './message-view.js';
+import type { Entry } from '../../../raft/index.ts';
+import type { Directory } from './directory.ts';
+import type { MessageField, PeerMessage } from './message-view.ts';
 
 type Value = MessageField['value'];
 

@@ -1,12 +1,12 @@
 /** Observes the messages in flight between members, and records the track of each. */
 
-import { readRaftMessage } from '../../../member/peer/index.js';
-import { type Flight, type FlightObserver, messageIn, type SimNetwork } from '../../sim/index.js';
-import { TRACKS_FORGOTTEN_AT_ONCE, TRACKS_KEPT_MAX } from '../limits.js';
-import type { Directory } from './directory.js';
-import type { MessageTrack } from './event-view.js';
-import { fieldsOf, termOf } from './message-fields.js';
-import type { MessageField, MessageView, PeerMessage } from './message-view.js';
+import { readRaftMessage } from '../../../member/peer/index.ts';
+import { type Flight, type FlightObserver, messageIn, type SimNetwork } from '../../sim/index.ts';
+import { TRACKS_FORGOTTEN_AT_ONCE, TRACKS_KEPT_MAX } from '../limits.ts';
+import type { Directory } from './directory.ts';
+import type { MessageTrack } from './event-view.ts';
+import { fieldsOf, termOf } from './message-fields.ts';
+import type { MessageField, MessageView, PeerMessage } from './message-view.ts';
 
 type OpenTrack = { -readonly [Name in keyof MessageTrack]: MessageTrack[Name] };
 

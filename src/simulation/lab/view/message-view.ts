@@ -1,5 +1,5 @@
-import type { PeerNotice } from '../../../member/server/index.js';
-import type { Message } from '../../../raft/index.js';
+import type { PeerNotice } from '../../../member/server/index.ts';
+import type { Message } from '../../../raft/index.ts';
 
 /** One of Raft's messages, or a notice about failover. */
 export type PeerMessage = Message | PeerNotice;

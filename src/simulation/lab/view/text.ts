@@ -1,5 +1,5 @@
-import { decodeUtf8 } from '../../../base/stdx/index.js';
-import { TEXT_CHARS_SHOWN } from '../limits.js';
+import { decodeUtf8 } from '../../../base/stdx/index.ts';
+import { TEXT_CHARS_SHOWN } from '../limits.ts';
 
 /** Bytes as a person reads them, cut if they are long. */
 export function shownText(bytes: Uint8Array, start = 0, end: number = bytes.length): string {

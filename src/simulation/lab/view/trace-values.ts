@@ -1,7 +1,7 @@
 /** The core's trace as a flat list of values that texts can name. */
-import type { Directory } from './directory.js';
-import type { TraceValues } from './event-view.js';
-import type { LabTraceEvent } from './failover-event.js';
+import type { Directory } from './directory.ts';
+import type { TraceValues } from './event-view.ts';
+import type { LabTraceEvent } from './failover-event.ts';
 
 /** `last: { index: 3, term: 1 }` becomes `lastIndex` and `lastTerm`, and ids become member numbers. */
 export function traceValues({ kind: _, ...fields }: LabTraceEvent, directory: Directory): TraceValues {

@@ -2,9 +2,9 @@
  * A cluster after an event. Views never change, and unchanged parts are the same objects from one view to the
  * next, so that drawing code compares by reference.
  */
-import type { MemberView } from './member-view.js';
-import type { MessageView } from './message-view.js';
-import type { OperationView } from './operation-view.js';
+import type { MemberView } from './member-view.ts';
+import type { MessageView } from './message-view.ts';
+import type { OperationView } from './operation-view.ts';
 
 /** A direction of a link through which nothing passes. */
 export interface CutView {

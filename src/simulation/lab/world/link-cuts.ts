@@ -1,6 +1,6 @@
 /** Which links the Lab has cut, by direction: unlike the simulator's nemesis it cuts each once, and heals it whole. */
-import type { SimNetwork } from '../../sim/index.js';
-import type { CutView } from '../view/view.js';
+import type { SimNetwork } from '../../sim/index.ts';
+import type { CutView } from '../view/view.ts';
 
 export class LinkCuts {
   readonly #network: SimNetwork;

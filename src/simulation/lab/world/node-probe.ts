@@ -8,8 +8,8 @@ import {
   RaftNode,
   type StepResult,
   type Update,
-} from '../../../raft/index.js';
-import type { WrappedNode } from '../../sim/index.js';
+} from '../../../raft/index.ts';
+import type { WrappedNode } from '../../sim/index.ts';
 
 export interface ProbeListener {
   /** Proposals of this member; as a leader it has appended them from `firstIndex` on. */

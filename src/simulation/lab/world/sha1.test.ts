@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import { sha1 } from './sha1.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { sha1 } from './sha1.ts';
 
 test('equals the platform’s, for every length around the block size', () => {
   const prng = new Prng(1);

@@ -3,15 +3,15 @@
  * those beyond it once they have left, as the chart's hook does. Sometimes it just takes machines away for a while. It also
  * replaces or damages their disks, sometimes two at once. It never calls the membership API.
  */
-import type { Member } from '../../../member/server/index.js';
-import type { RaftTraffic } from '../check/raft-traffic.js';
-import { HostDamage } from '../damage/host-damage.js';
-import type { FaultCounts } from '../fault-counts.js';
-import type { SimNetwork } from '../network/sim-network.js';
-import { SCRUB_MS } from '../options.js';
-import type { SimHost } from '../sim-host.js';
-import { Violation } from '../violation.js';
-import type { ClientParts } from '../workload/client.js';
+import type { Member } from '../../../member/server/index.ts';
+import type { RaftTraffic } from '../check/raft-traffic.ts';
+import { HostDamage } from '../damage/host-damage.ts';
+import type { FaultCounts } from '../fault-counts.ts';
+import type { SimNetwork } from '../network/sim-network.ts';
+import { SCRUB_MS } from '../options.ts';
+import type { SimHost } from '../sim-host.ts';
+import { Violation } from '../violation.ts';
+import type { ClientParts } from '../workload/client.ts';
 
 export const PILOTED_HOSTS = 5;
 const SIZES = [1, 3, 3, 5, 5];

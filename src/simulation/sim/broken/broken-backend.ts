@@ -1,5 +1,5 @@
 /** Deliberately faulty backends, inserted between a correct member and its records. */
-import type { BackendTransaction, ReplaceableBackend, Table } from '../../../store/mvcc/index.js';
+import type { BackendTransaction, ReplaceableBackend, Table } from '../../../store/mvcc/index.ts';
 
 export type Change = readonly [Table, Uint8Array, Uint8Array | undefined];
 

@@ -1,5 +1,5 @@
 /** Deliberately faulty disks, inserted between a correct member and its machine. */
-import type { Disk, DiskFile } from '../../../base/platform/index.js';
+import type { Disk, DiskFile } from '../../../base/platform/index.ts';
 
 export type FileWrapper = (file: DiskFile) => DiskFile;
 

@@ -2,11 +2,11 @@
  * The changes of each revision, read from the first member that applies it. Where members compact by themselves or shed watchers,
  * no client is sure to see them all. Also checks that auto-compaction keeps its period.
  */
-import { copyOf } from '../../../base/stdx/index.js';
-import { Event, EventType, KeyValue } from '../../../rpc/wire/index.js';
-import type { Store } from '../../../store/mvcc/index.js';
-import { demand } from '../violation.js';
-import type { WatchDelivery } from './record.js';
+import { copyOf } from '../../../base/stdx/index.ts';
+import { Event, EventType, KeyValue } from '../../../rpc/wire/index.ts';
+import type { Store } from '../../../store/mvcc/index.ts';
+import { demand } from '../violation.ts';
+import type { WatchDelivery } from './record.ts';
 
 export interface AppliedChangesParts {
   readonly now: () => number;

@@ -2,9 +2,9 @@
  * State machine safety (thesis figure 3.2): whatever a member applies at an index, every other one applies
  * there too, across all restarts, and reaches the same revision. No request is applied twice.
  */
-import { type Entry, EntryKind } from '../../../raft/index.js';
-import { demand } from '../violation.js';
-import { digest, identityOf } from './digest.js';
+import { type Entry, EntryKind } from '../../../raft/index.ts';
+import { demand } from '../violation.ts';
+import { digest, identityOf } from './digest.ts';
 
 interface AppliedEntry {
   readonly term: number;

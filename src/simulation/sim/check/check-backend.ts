@@ -1,10 +1,10 @@
 /** Only a member's memory may be ahead of its log (docs/decisions/0023-a-stalled-disk.md). */
-import { DamageError } from '../../../base/stdx/index.js';
-import type { MemoryStorage } from '../../../raft/index.js';
-import type { BackendReader } from '../../../store/mvcc/index.js';
-import { readStatePoint, type StatePoint } from '../../../store/state-machine/index.js';
-import { CRC32C, verifiedView } from '../../../store/storage/index.js';
-import { demand } from '../violation.js';
+import { DamageError } from '../../../base/stdx/index.ts';
+import type { MemoryStorage } from '../../../raft/index.ts';
+import type { BackendReader } from '../../../store/mvcc/index.ts';
+import { readStatePoint, type StatePoint } from '../../../store/state-machine/index.ts';
+import { CRC32C, verifiedView } from '../../../store/storage/index.ts';
+import { demand } from '../violation.ts';
 
 /** The entries that the start has read from the log's files, or whose write has completed since. */
 export type DurableLog = Pick<MemoryStorage, 'firstIndex' | 'lastIndex' | 'term'>;

@@ -1,9 +1,9 @@
 /** etcd's HashKV from the model's history: CRC-32C over the table's name and then key and value of each record. */
-import { crc32c, decodeLatin1 } from '../../../base/stdx/index.js';
-import { KeyValue } from '../../../rpc/wire/index.js';
-import { demand } from '../violation.js';
-import type { HashSample } from './record.js';
-import type { Truth } from './truth.js';
+import { crc32c, decodeLatin1 } from '../../../base/stdx/index.ts';
+import { KeyValue } from '../../../rpc/wire/index.ts';
+import { demand } from '../violation.ts';
+import type { HashSample } from './record.ts';
+import type { Truth } from './truth.ts';
 
 const TABLE_NAME = new Uint8Array([0x6b, 0x65, 0x79]);
 const KEY_TAG = 0x0a;

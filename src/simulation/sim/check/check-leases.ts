@@ -1,8 +1,8 @@
 /** Members that have applied the same entries have the same leases, with the same keys. */
 
-import { decodeLatin1 } from '../../../base/stdx/index.js';
-import { keysOfLease, type StateMachine } from '../../../store/state-machine/index.js';
-import { demand } from '../violation.js';
+import { decodeLatin1 } from '../../../base/stdx/index.ts';
+import { keysOfLease, type StateMachine } from '../../../store/state-machine/index.ts';
+import { demand } from '../violation.ts';
 
 function leasesOf({ lessor, store }: StateMachine, withCheckpoints: boolean): string {
   const lines = [...lessor.all()].map((lease) => {

@@ -2,11 +2,11 @@
  * Mutual exclusion. From a grant until the holder sends Unlock or Resign, its key is the oldest in the queue at every revision, unless
  * its lease has ended. Two holders that overlap in time have a revision in common, so they cannot both pass.
  */
-import { decodeLatin1 } from '../../../base/stdx/index.js';
-import type { SimHost } from '../sim-host.js';
-import { demand } from '../violation.js';
-import { LEASE_KEYS } from './lease-keys.js';
-import type { Truth } from './truth.js';
+import { decodeLatin1 } from '../../../base/stdx/index.ts';
+import type { SimHost } from '../sim-host.ts';
+import { demand } from '../violation.ts';
+import { LEASE_KEYS } from './lease-keys.ts';
+import type { Truth } from './truth.ts';
 
 /** Only the lock and election services write the keys that begin like this. */
 export const LOCK_KEYS = '!lock/';

@@ -4,15 +4,15 @@
  * revision must come from exactly one request. A request with an unknown outcome may account for a revision
  * that no other request made.
  */
-import { decodeLatin1, equalBytes } from '../../../base/stdx/index.js';
-import { Status } from '../../../rpc/transport/index.js';
-import type { RangeRequest, TxnRequest } from '../../../rpc/wire/index.js';
-import { Reason } from '../../../rpc/wire/index.js';
-import { demand, Violation } from '../violation.js';
-import { isLockKey } from './check-locks.js';
-import { comparable } from './comparable-response.js';
-import { equalEvents } from './equal.js';
-import { isLeaseKey } from './lease-keys.js';
+import { decodeLatin1, equalBytes } from '../../../base/stdx/index.ts';
+import { Status } from '../../../rpc/transport/index.ts';
+import type { RangeRequest, TxnRequest } from '../../../rpc/wire/index.ts';
+import { Reason } from '../../../rpc/wire/index.ts';
+import { demand, Violation } from '../violation.ts';
+import { isLockKey } from './check-locks.ts';
+import { comparable } from './comparable-response.ts';
+import { equalEvents } from './equal.ts';
+import { isLeaseKey } from './lease-keys.ts';
 import {
   type Execution,
   execute,
@@ -20,9 +20,9 @@ import {
   type KvRequest,
   type ModelEvent,
   type ModelRefusal,
-} from './model.js';
-import type { Operation } from './record.js';
-import type { Truth } from './truth.js';
+} from './model.ts';
+import type { Operation } from './record.ts';
+import type { Truth } from './truth.ts';
 
 const INTERNAL = 13;
 

@@ -2,10 +2,10 @@
  * Checks that permissions are evaluated when a request is applied, not when it is made, so a revocation is
  * immediate.
  */
-import { decodeLatin1 } from '../../../base/stdx/index.js';
-import { demand } from '../violation.js';
-import { GUARDED_KEYS } from './guarded-keys.js';
-import type { Truth } from './truth.js';
+import { decodeLatin1 } from '../../../base/stdx/index.ts';
+import { demand } from '../violation.ts';
+import { GUARDED_KEYS } from './guarded-keys.ts';
+import type { Truth } from './truth.ts';
 
 /** A span of revisions in which no user had the permission. */
 export class Forbidden {

@@ -1,11 +1,11 @@
 /** A snapshot that a client downloaded holds the keys of one revision, which is not older than its member's at the request. */
-import { copyOf, decodeLatin1, encodeUtf8 } from '../../../base/stdx/index.js';
-import { KeyValue } from '../../../rpc/wire/index.js';
-import { BoltFile, bytesSource } from '../../../store/bolt/index.js';
-import { demand } from '../violation.js';
-import { equalKv } from './equal.js';
-import type { SnapshotSample } from './record.js';
-import type { Truth } from './truth.js';
+import { copyOf, decodeLatin1, encodeUtf8 } from '../../../base/stdx/index.ts';
+import { KeyValue } from '../../../rpc/wire/index.ts';
+import { BoltFile, bytesSource } from '../../../store/bolt/index.ts';
+import { demand } from '../violation.ts';
+import { equalKv } from './equal.ts';
+import type { SnapshotSample } from './record.ts';
+import type { Truth } from './truth.ts';
 
 export function checkSnapshot(truth: Truth, { file, floor }: SnapshotSample): void {
   const keys = new Map<string, KeyValue>();

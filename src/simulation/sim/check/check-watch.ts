@@ -1,11 +1,11 @@
 /** etcd's promises for a watch: ordered, unique, reliable, atomic, resumable, bookmarkable; and right previous values. */
-import { decodeLatin1 } from '../../../base/stdx/index.js';
-import { type Event, EventType } from '../../../rpc/wire/index.js';
-import { demand } from '../violation.js';
-import { equalKv } from './equal.js';
-import { interval, type ModelEvent } from './model.js';
-import type { WatchRecord } from './record.js';
-import type { Truth } from './truth.js';
+import { decodeLatin1 } from '../../../base/stdx/index.ts';
+import { type Event, EventType } from '../../../rpc/wire/index.ts';
+import { demand } from '../violation.ts';
+import { equalKv } from './equal.ts';
+import { interval, type ModelEvent } from './model.ts';
+import type { WatchRecord } from './record.ts';
+import type { Truth } from './truth.ts';
 
 interface Expected {
   readonly revision: number;

@@ -1,7 +1,7 @@
 /** The checks are checked: histories that are right pass, and each way of being wrong is noticed. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
 import {
   CompactionRequest,
   CompactionResponse,
@@ -15,14 +15,14 @@ import {
   RangeRequest,
   RangeResponse,
   type ResponseHeader,
-} from '../../../rpc/wire/index.js';
-import { Violation } from '../violation.js';
-import { checkHash } from './check-hash.js';
-import { OperationCheck } from './check-operations.js';
-import { checkWatch } from './check-watch.js';
-import type { KvRequest } from './model.js';
-import type { Operation, Outcome, WatchDelivery, WatchRecord } from './record.js';
-import { Truth } from './truth.js';
+} from '../../../rpc/wire/index.ts';
+import { Violation } from '../violation.ts';
+import { checkHash } from './check-hash.ts';
+import { OperationCheck } from './check-operations.ts';
+import { checkWatch } from './check-watch.ts';
+import type { KvRequest } from './model.ts';
+import type { Operation, Outcome, WatchDelivery, WatchRecord } from './record.ts';
+import { Truth } from './truth.ts';
 
 const ALL = new Uint8Array([0]);
 const LOST: Outcome = { kind: 'lost' };

@@ -1,5 +1,5 @@
 /** Converts real responses to the form that the model returns. */
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
 import {
   CompactionResponse,
   DeleteRangeResponse,
@@ -8,9 +8,9 @@ import {
   type ResponseHeader,
   type ResponseOp,
   TxnResponse,
-} from '../../../rpc/wire/index.js';
-import { Violation } from '../violation.js';
-import type { KvRequest } from './model.js';
+} from '../../../rpc/wire/index.ts';
+import { Violation } from '../violation.ts';
+import type { KvRequest } from './model.ts';
 
 export interface ComparableResponse {
   readonly revision: number;

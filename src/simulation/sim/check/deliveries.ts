@@ -2,8 +2,8 @@
  * Checks the peer network's guarantees. Every lost message must be reported, because raft assumes that the
  * rest arrived. No message may be delivered from a removed member, or to the wrong member.
  */
-import type { Message, NodeId } from '../../../raft/index.js';
-import { demand } from '../violation.js';
+import type { Message, NodeId } from '../../../raft/index.ts';
+import { demand } from '../violation.ts';
 
 /** These may be forwarded on behalf of another member. */
 const PASSED_ON: readonly Message['kind'][] = ['propose', 'read-index', 'transfer-leader'];

@@ -1,4 +1,4 @@
-import { crc32c } from '../../../base/stdx/index.js';
+import { crc32c } from '../../../base/stdx/index.ts';
 
 /**
  * Beyond this length only every sixteenth byte is hashed. Long values are unique at the start and then mostly

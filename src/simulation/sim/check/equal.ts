@@ -1,7 +1,7 @@
 /** Compares two accounts of a key or a change. */
-import { equalBytes } from '../../../base/stdx/index.js';
-import type { KeyValue } from '../../../rpc/wire/index.js';
-import type { ModelEvent } from './model.js';
+import { equalBytes } from '../../../base/stdx/index.ts';
+import type { KeyValue } from '../../../rpc/wire/index.ts';
+import type { ModelEvent } from './model.ts';
 
 export function equalKv(a: KeyValue, b: KeyValue): boolean {
   return (

@@ -1,5 +1,5 @@
 /** Keys under leases begin like this: no other client touches them, and they may be deleted without a request. */
-import { decodeLatin1 } from '../../../base/stdx/index.js';
+import { decodeLatin1 } from '../../../base/stdx/index.ts';
 
 export const LEASE_KEYS = '!lease/';
 

@@ -1,8 +1,8 @@
 /** Invariants of one member between any two events, and of an elected leader. */
-import { assertStep, type RaftStatus } from '../../../raft/index.js';
-import { demand } from '../violation.js';
-import type { AppliedLog } from './applied-log.js';
-import type { RaftTraffic } from './raft-traffic.js';
+import { assertStep, type RaftStatus } from '../../../raft/index.ts';
+import { demand } from '../violation.ts';
+import type { AppliedLog } from './applied-log.ts';
+import type { RaftTraffic } from './raft-traffic.ts';
 
 /** The part of a member that the checks inspect. */
 export interface ObservedMember {

@@ -2,7 +2,7 @@
  * A deliberately naive model of the store: a sorted map per revision, with requests as functions of it.
  * Responses have no headers, which the checks compare separately.
  */
-import { compareBytes, decodeLatin1, EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { compareBytes, decodeLatin1, EMPTY_BYTES } from '../../../base/stdx/index.ts';
 import {
   type CompactionRequest,
   type Compare,
@@ -22,8 +22,8 @@ import {
   SortTarget,
   type TxnRequest,
   TxnResponse,
-} from '../../../rpc/wire/index.js';
-import { isLeaseKey } from './lease-keys.js';
+} from '../../../rpc/wire/index.ts';
+import { isLeaseKey } from './lease-keys.ts';
 
 export type KvRequest =
   | { readonly kind: 'range'; readonly range: RangeRequest }

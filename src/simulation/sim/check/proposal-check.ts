@@ -4,17 +4,17 @@
  * `applied-log.ts` checks that no request is applied twice.
  */
 
-import type { Waiter } from '../../../member/server/index.js';
+import type { Waiter } from '../../../member/server/index.ts';
 import {
   type BatchSerial,
   EntryKind,
   type ProposedEntry,
   type RaftEvent,
   type StepResult,
-} from '../../../raft/index.js';
-import type { MemberProcess } from '../member-process.js';
-import { Violation } from '../violation.js';
-import { identityOf } from './digest.js';
+} from '../../../raft/index.ts';
+import type { MemberProcess } from '../member-process.ts';
+import { Violation } from '../violation.ts';
+import { identityOf } from './digest.ts';
 
 interface Proposal {
   /** Its place among this member's proposals. */

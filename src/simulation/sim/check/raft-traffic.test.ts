@@ -7,10 +7,10 @@ import {
   EntryKind,
   type Message,
   type RaftStatus,
-} from '../../../raft/index.js';
-import { AppliedLog } from './applied-log.js';
-import { MemberCheck } from './member-check.js';
-import { RaftTraffic } from './raft-traffic.js';
+} from '../../../raft/index.ts';
+import { AppliedLog } from './applied-log.ts';
+import { MemberCheck } from './member-check.ts';
+import { RaftTraffic } from './raft-traffic.ts';
 
 const VOTERS = (): bigint[] => [1n, 2n, 3n];
 

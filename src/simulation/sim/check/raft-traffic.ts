@@ -3,9 +3,9 @@
  * of entries per term, matching logs, and one vote per term. What a member states about its log, vote and
  * term, in a response or a vote request, must still hold after a crash.
  */
-import type { Entry, Message, NodeId, RaftStatus } from '../../../raft/index.js';
-import { demand, type ViolationSubject } from '../violation.js';
-import { digest } from './digest.js';
+import type { Entry, Message, NodeId, RaftStatus } from '../../../raft/index.ts';
+import { demand, type ViolationSubject } from '../violation.ts';
+import { digest } from './digest.ts';
 
 interface KnownEntry {
   readonly prevTerm: number;

@@ -2,8 +2,8 @@
  * What clients observed, for the checks: operations with the state known before and after, and watches with
  * their events.
  */
-import type { Event } from '../../../rpc/wire/index.js';
-import type { KvRequest } from './model.js';
+import type { Event } from '../../../rpc/wire/index.ts';
+import type { KvRequest } from './model.ts';
 
 export type Outcome =
   | { readonly kind: 'answered'; readonly bytes: Uint8Array }

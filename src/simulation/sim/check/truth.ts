@@ -2,11 +2,11 @@
  * The history, revision by revision, from one watch over all keys. All other records of clients are compared with it,
  * so a watch that lies, a read that is stale and a write that is lost all end in a contradiction.
  */
-import { decodeLatin1 } from '../../../base/stdx/index.js';
-import { EventType, type KeyValue } from '../../../rpc/wire/index.js';
-import { demand } from '../violation.js';
-import type { KvState, ModelEvent } from './model.js';
-import type { WatchRecord } from './record.js';
+import { decodeLatin1 } from '../../../base/stdx/index.ts';
+import { EventType, type KeyValue } from '../../../rpc/wire/index.ts';
+import { demand } from '../violation.ts';
+import type { KvState, ModelEvent } from './model.ts';
+import type { WatchRecord } from './record.ts';
 
 export class Truth {
   /** By revision. */

@@ -1,14 +1,14 @@
 /** The damage that one machine has suffered, so that any other finding shows as a false alarm. */
 
-import type { DamageError, Prng } from '../../../base/stdx/index.js';
-import type { RaftStatus } from '../../../raft/index.js';
-import { WalBrokenError } from '../../../store/storage/index.js';
-import type { RaftTraffic } from '../check/raft-traffic.js';
-import type { FaultCounts } from '../fault-counts.js';
-import type { DamageCheck } from '../program/program-host.js';
-import type { SimHost } from '../sim-host.js';
-import { Violation } from '../violation.js';
-import { damageDatabase, damageLog, type StoredRecord, storedRecords } from './inflict.js';
+import type { DamageError, Prng } from '../../../base/stdx/index.ts';
+import type { RaftStatus } from '../../../raft/index.ts';
+import { WalBrokenError } from '../../../store/storage/index.ts';
+import type { RaftTraffic } from '../check/raft-traffic.ts';
+import type { FaultCounts } from '../fault-counts.ts';
+import type { DamageCheck } from '../program/program-host.ts';
+import type { SimHost } from '../sim-host.ts';
+import { Violation } from '../violation.ts';
+import { damageDatabase, damageLog, type StoredRecord, storedRecords } from './inflict.ts';
 
 export interface DamageParts {
   readonly prng: Prng;

@@ -1,8 +1,8 @@
 /** Damages the files of a simulated machine. Each function returns false if it found nothing to damage. */
 
-import { EMPTY_BYTES, equalBytes, type Prng, readUint32LE, successorOf } from '../../../base/stdx/index.js';
-import { TABLES, type Table } from '../../../store/mvcc/index.js';
-import type { MemoryBackend, MemoryDisk } from '../../../store/storage/index.js';
+import { EMPTY_BYTES, equalBytes, type Prng, readUint32LE, successorOf } from '../../../base/stdx/index.ts';
+import { TABLES, type Table } from '../../../store/mvcc/index.ts';
+import type { MemoryBackend, MemoryDisk } from '../../../store/storage/index.ts';
 
 const SECTOR_BYTES = 512;
 const FRAME_HEADER_BYTES = 32;

@@ -2,22 +2,22 @@
  * What a member meets besides faults and clients: small memory that is resized, auto-compaction, an index image, and an
  * administrator who defragments, downloads snapshots and disarms alarms. A seed draws each of them separately.
  */
-import { EMPTY_BYTES, encodeUtf8, Prng } from '../../../base/stdx/index.js';
-import type { MemberLimits } from '../../../member/assembly/index.js';
-import { Status } from '../../../rpc/transport/index.js';
+import { EMPTY_BYTES, encodeUtf8, Prng } from '../../../base/stdx/index.ts';
+import type { MemberLimits } from '../../../member/assembly/index.ts';
+import { Status } from '../../../rpc/transport/index.ts';
 import {
   AlarmAction,
   AlarmRequest,
   AlarmType,
   WatchCreateRequest,
   WatchRequest,
-} from '../../../rpc/wire/index.js';
-import type { FaultCounts } from '../fault-counts.js';
-import type { SimCall } from '../sim-call.js';
-import type { SimHost } from '../sim-host.js';
-import { type ClientParts, pickServing } from '../workload/client.js';
-import { memoryFiles } from './memory-files.js';
-import { downloadSnapshot, newChecksum } from './snapshot-client.js';
+} from '../../../rpc/wire/index.ts';
+import type { FaultCounts } from '../fault-counts.ts';
+import type { SimCall } from '../sim-call.ts';
+import type { SimHost } from '../sim-host.ts';
+import { type ClientParts, pickServing } from '../workload/client.ts';
+import { memoryFiles } from './memory-files.ts';
+import { downloadSnapshot, newChecksum } from './snapshot-client.ts';
 
 const KIB = 1024;
 const PLENTY = 1024 * 1024 * KIB;

@@ -1,7 +1,7 @@
 /** Temporary files for responses, on a volume that is sometimes full. */
-import type { Clock, TemporaryFile, TemporaryFiles } from '../../../base/platform/index.js';
-import { ByteWriter, type Prng } from '../../../base/stdx/index.js';
-import type { FaultCounts } from '../fault-counts.js';
+import type { Clock, TemporaryFile, TemporaryFiles } from '../../../base/platform/index.ts';
+import { ByteWriter, type Prng } from '../../../base/stdx/index.ts';
+import type { FaultCounts } from '../fault-counts.ts';
 
 const VOLUME_BYTES = 2 ** 32;
 const WRITE_FAILURE_CHANCE = 0.01;

@@ -1,12 +1,12 @@
 /** Downloads a snapshot, sometimes slowly, and sometimes gives up halfway. */
-import { concatBytes, crc32c, EMPTY_BYTES, equalBytes, putUint32LE } from '../../../base/stdx/index.js';
-import type { Digest } from '../../../member/api/index.js';
-import { Status } from '../../../rpc/transport/index.js';
-import { SnapshotResponse } from '../../../rpc/wire/index.js';
-import type { SimCall } from '../sim-call.js';
-import type { SimHost } from '../sim-host.js';
-import { Violation } from '../violation.js';
-import type { ClientParts } from '../workload/client.js';
+import { concatBytes, crc32c, EMPTY_BYTES, equalBytes, putUint32LE } from '../../../base/stdx/index.ts';
+import type { Digest } from '../../../member/api/index.ts';
+import { Status } from '../../../rpc/transport/index.ts';
+import { SnapshotResponse } from '../../../rpc/wire/index.ts';
+import type { SimCall } from '../sim-call.ts';
+import type { SimHost } from '../sim-host.ts';
+import { Violation } from '../violation.ts';
+import type { ClientParts } from '../workload/client.ts';
 
 const DIGEST_BYTES = 32;
 const STALL_MS_MAX = 300;

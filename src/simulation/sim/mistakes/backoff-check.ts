@@ -2,10 +2,10 @@
  * Checks that a process waits for a growing time before it repeats a repair or takes another new ID, and that it
  * fetches no snapshot without enough free disk space.
  */
-import type { EventQueue } from '../event-queue.js';
-import { REPAIR_TRANSFER } from '../program/program-host.js';
-import { demand } from '../violation.js';
-import type { Machine } from './site.js';
+import type { EventQueue } from '../event-queue.ts';
+import { REPAIR_TRANSFER } from '../program/program-host.ts';
+import { demand } from '../violation.ts';
+import type { Machine } from './site.ts';
 
 /** The pause before the second recovery is at least this long, and each further one doubles. */
 const FIRST_PAUSE_MS = 1000;

@@ -2,11 +2,11 @@
  * Checks that no automatic action removes the last copy of an acknowledged write. Each write has a value that can be found in the
  * raw bytes of a database or a log, so the check needs no member to read them.
  */
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import type { MemoryBackend } from '../../../store/storage/index.js';
-import type { Volume } from '../memory-copies.js';
-import { demand } from '../violation.js';
-import type { Site } from './site.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import type { MemoryBackend } from '../../../store/storage/index.ts';
+import type { Volume } from '../memory-copies.ts';
+import { demand } from '../violation.ts';
+import type { Site } from './site.ts';
 
 const MAGIC = [0xf5, 0x77, 0x72, 0x69, 0x74, 0x65] as const;
 

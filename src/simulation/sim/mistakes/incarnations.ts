@@ -3,12 +3,12 @@
  * restore or start with `--force-new-cluster` begins a new incarnation.
  */
 
-import { equalBytes } from '../../../base/stdx/index.js';
-import type { Member } from '../../../member/server/index.js';
-import type { RaftNode } from '../../../raft/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
-import { demand } from '../violation.js';
-import { type Machine, type Site, urlOf } from './site.js';
+import { equalBytes } from '../../../base/stdx/index.ts';
+import type { Member } from '../../../member/server/index.ts';
+import type { RaftNode } from '../../../raft/index.ts';
+import type { Member as ClusterMember } from '../../../store/membership/index.ts';
+import { demand } from '../violation.ts';
+import { type Machine, type Site, urlOf } from './site.ts';
 
 /** A size or a list counts after ten election timeouts. The rest allows for the interval of the looks. */
 const STATED_MS_MIN = 9000;

@@ -1,11 +1,11 @@
 /** Operators' mistakes and ordinary accidents. Each one resolves when the settings and the network are right again. */
-import type { Sha1 } from '../../../store/membership/index.js';
-import { damageDatabase, damageLog, storedRecords } from '../damage/inflict.js';
-import type { FaultCounts } from '../fault-counts.js';
-import type { HeldWrites } from './held-writes.js';
-import type { Incarnations } from './incarnations.js';
-import { restoredImage } from './restore.js';
-import { type Flags, type Image, type Machine, type Site, urlOf } from './site.js';
+import type { Sha1 } from '../../../store/membership/index.ts';
+import { damageDatabase, damageLog, storedRecords } from '../damage/inflict.ts';
+import type { FaultCounts } from '../fault-counts.ts';
+import type { HeldWrites } from './held-writes.ts';
+import type { Incarnations } from './incarnations.ts';
+import { restoredImage } from './restore.ts';
+import { type Flags, type Image, type Machine, type Site, urlOf } from './site.ts';
 
 export interface Scene {
   readonly site: Site;

@@ -1,8 +1,8 @@
 /** What a seed decides before a run with mistakes begins. Everything else is kept small, so that a seed is cheap. */
-import type { Prng } from '../../../base/stdx/index.js';
-import type { NetworkOptions } from '../network/options.js';
-import { type MemberTuning, TINY_SEGMENTS } from '../options.js';
-import { MISTAKES, type Mistake } from './mistakes.js';
+import type { Prng } from '../../../base/stdx/index.ts';
+import type { NetworkOptions } from '../network/options.ts';
+import { type MemberTuning, TINY_SEGMENTS } from '../options.ts';
+import { MISTAKES, type Mistake } from './mistakes.ts';
 
 /** This is less than a member tries to keep free, so it deletes every preserved data directory as soon as it may. */
 const SMALL_VOLUME_BYTES = 16 * 1024 * 1024;

@@ -1,10 +1,10 @@
 /** Does to a simulated volume what `quoinutl snapshot restore` does to a directory. */
 
-import { decodeLatin1, EMPTY_BYTES, type Prng } from '../../../base/stdx/index.js';
-import { firstStart } from '../../../member/lifecycle/index.js';
-import { EMPTY_CONF_STATE, NOBODY } from '../../../raft/index.js';
-import { Cluster, type Sha1 } from '../../../store/membership/index.js';
-import { Persisted } from '../../../store/state-machine/index.js';
+import { decodeLatin1, EMPTY_BYTES, type Prng } from '../../../base/stdx/index.ts';
+import { firstStart } from '../../../member/lifecycle/index.ts';
+import { EMPTY_CONF_STATE, NOBODY } from '../../../raft/index.ts';
+import { Cluster, type Sha1 } from '../../../store/membership/index.ts';
+import { Persisted } from '../../../store/state-machine/index.ts';
 import {
   CRC32C,
   type MemoryBackend,
@@ -12,11 +12,11 @@ import {
   openDataDir,
   VerifiedBackend,
   Wal,
-} from '../../../store/storage/index.js';
-import { DATA_DIR } from '../member-process.js';
-import { TINY_SEGMENTS } from '../options.js';
-import type { SimHost } from '../sim-host.js';
-import type { Flags, Image } from './site.js';
+} from '../../../store/storage/index.ts';
+import { DATA_DIR } from '../member-process.ts';
+import { TINY_SEGMENTS } from '../options.ts';
+import type { SimHost } from '../sim-host.ts';
+import type { Flags, Image } from './site.ts';
 
 /** It takes no simulated time. */
 export async function restoredImage(

@@ -1,10 +1,10 @@
 /** The machines of a run with mistakes, their settings, and the service manager that restarts them. */
-import type { Prng } from '../../../base/stdx/index.js';
-import type { EventQueue } from '../event-queue.js';
-import type { Death, FirstStart } from '../host-parts.js';
-import type { Volume } from '../memory-copies.js';
-import type { SimNetwork } from '../network/sim-network.js';
-import type { SimHost } from '../sim-host.js';
+import type { Prng } from '../../../base/stdx/index.ts';
+import type { EventQueue } from '../event-queue.ts';
+import type { Death, FirstStart } from '../host-parts.ts';
+import type { Volume } from '../memory-copies.ts';
+import type { SimNetwork } from '../network/sim-network.ts';
+import type { SimHost } from '../sim-host.ts';
 
 const RESTART_MS_MIN = 500;
 const RESTART_MS_MAX = 3000;

@@ -1,11 +1,11 @@
 /** A client that writes to any member that serves, remembers what was acknowledged, and checks its reads against that. */
-import { Status } from '../../../rpc/transport/index.js';
-import { PutRequest, RangeRequest, RangeResponse } from '../../../rpc/wire/index.js';
-import { demand } from '../violation.js';
-import { KV_METHODS } from '../workload/kv-call.js';
-import { type HeldWrites, valueOfWrite } from './held-writes.js';
-import type { Incarnation, Incarnations } from './incarnations.js';
-import type { Machine, Site } from './site.js';
+import { Status } from '../../../rpc/transport/index.ts';
+import { PutRequest, RangeRequest, RangeResponse } from '../../../rpc/wire/index.ts';
+import { demand } from '../violation.ts';
+import { KV_METHODS } from '../workload/kv-call.ts';
+import { type HeldWrites, valueOfWrite } from './held-writes.ts';
+import type { Incarnation, Incarnations } from './incarnations.ts';
+import type { Machine, Site } from './site.ts';
 
 const TIMEOUT_MS = 1500;
 const ALL_KEYS = Uint8Array.of(0);

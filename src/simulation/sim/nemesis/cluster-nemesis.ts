@@ -1,10 +1,10 @@
 /**
  * Cluster-wide faults: links that are cut, clogged or flapping, and power failures of all machines at once.
  */
-import type { SimNetwork } from '../network/sim-network.js';
-import type { SimHost } from '../sim-host.js';
-import type { NemesisParts } from './host-nemesis.js';
-import { type Cut, drawPartition } from './partition.js';
+import type { SimNetwork } from '../network/sim-network.ts';
+import type { SimHost } from '../sim-host.ts';
+import type { NemesisParts } from './host-nemesis.ts';
+import { type Cut, drawPartition } from './partition.ts';
 
 const PARTITION_MS_MAX = 12_000;
 const CLOG_MS_MAX = 5000;

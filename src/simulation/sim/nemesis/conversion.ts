@@ -1,9 +1,9 @@
 /** Imitates a member that ran etcd and was converted, and so lacks what only Quoin stores (docs/design/private-state.md). */
-import { Prng } from '../../../base/stdx/index.js';
-import { UNKNOWN_RELEASE } from '../../../store/membership/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import type { FaultCounts } from '../fault-counts.js';
-import type { SimHost } from '../sim-host.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { UNKNOWN_RELEASE } from '../../../store/membership/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import type { FaultCounts } from '../fault-counts.ts';
+import type { SimHost } from '../sim-host.ts';
 
 /** Call this before the member takes part. */
 export function forgetPrivateState({ lessor, etcdPeers }: StateMachine): void {

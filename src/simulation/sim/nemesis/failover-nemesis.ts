@@ -1,14 +1,14 @@
 /** The faults that aim at failover. They have their own random numbers, so that they do not shift the other faults of a seed. */
 
-import { Prng } from '../../../base/stdx/index.js';
-import type { RaftEvent } from '../../../raft/index.js';
-import { ProposalCheck } from '../check/proposal-check.js';
-import type { EventQueue } from '../event-queue.js';
-import type { FaultCounts } from '../fault-counts.js';
-import type { MemberProcess } from '../member-process.js';
-import type { SimHost } from '../sim-host.js';
-import type { SimWeb } from '../web/sim-web.js';
-import { starve } from './starve.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import type { RaftEvent } from '../../../raft/index.ts';
+import { ProposalCheck } from '../check/proposal-check.ts';
+import type { EventQueue } from '../event-queue.ts';
+import type { FaultCounts } from '../fault-counts.ts';
+import type { MemberProcess } from '../member-process.ts';
+import type { SimHost } from '../sim-host.ts';
+import type { SimWeb } from '../web/sim-web.ts';
+import { starve } from './starve.ts';
 
 const STARVATION_MS_MAX = 8000;
 /** A crash follows its step within this time, which is about a round trip and a write. */

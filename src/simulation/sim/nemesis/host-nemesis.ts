@@ -1,11 +1,11 @@
 /** Injects faults into one machine at random times, each kind at the rate that the seed drew, and ends them again. */
-import type { DiskOperation } from '../../../base/platform/index.js';
-import { DiskError } from '../../../base/platform/index.js';
-import type { Prng } from '../../../base/stdx/index.js';
-import type { EventQueue } from '../event-queue.js';
-import type { FaultCounts } from '../fault-counts.js';
-import type { FaultRates } from '../options.js';
-import type { SimHost } from '../sim-host.js';
+import type { DiskOperation } from '../../../base/platform/index.ts';
+import { DiskError } from '../../../base/platform/index.ts';
+import type { Prng } from '../../../base/stdx/index.ts';
+import type { EventQueue } from '../event-queue.ts';
+import type { FaultCounts } from '../fault-counts.ts';
+import type { FaultRates } from '../options.ts';
+import type { SimHost } from '../sim-host.ts';
 
 const DISK_OPERATIONS: readonly DiskOperation[] = [
   'write',

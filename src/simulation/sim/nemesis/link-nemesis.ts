@@ -1,9 +1,9 @@
 /** Breaks single links, which members go around. It has its own random numbers, so that it does not shift the other faults of a seed. */
-import { Prng } from '../../../base/stdx/index.js';
-import type { EventQueue } from '../event-queue.js';
-import type { SimHost } from '../sim-host.js';
-import { LINK_FAULTS } from '../web/link-faults.js';
-import type { SimWeb } from '../web/sim-web.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import type { EventQueue } from '../event-queue.ts';
+import type { SimHost } from '../sim-host.ts';
+import { LINK_FAULTS } from '../web/link-faults.ts';
+import type { SimWeb } from '../web/sim-web.ts';
 
 /** About as long as a search for a detour, and long enough for other faults to happen during one. */
 const BROKEN_MS_MAX = [1000, 8000, 25_000];

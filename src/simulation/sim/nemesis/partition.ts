@@ -1,5 +1,5 @@
 /** Which links a partition cuts, each from one address to another. */
-import type { Prng } from '../../../base/stdx/index.js';
+import type { Prng } from '../../../base/stdx/index.ts';
 
 export type Cut = readonly [from: number, to: number];
 

@@ -1,8 +1,8 @@
 /** Stalls disks for seconds, and crashes members meanwhile. It has its own random numbers, so that it does not shift the other faults of a seed. */
-import { Prng } from '../../../base/stdx/index.js';
-import type { EventQueue } from '../event-queue.js';
-import type { FaultCounts } from '../fault-counts.js';
-import type { SimHost } from '../sim-host.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import type { EventQueue } from '../event-queue.ts';
+import type { FaultCounts } from '../fault-counts.ts';
+import type { SimHost } from '../sim-host.ts';
 
 /** Around the election timeout, well above it, and above the request timeout, after which a member turns clients away. */
 const STALL_MS_MAX = [1500, 5000, 15_000];

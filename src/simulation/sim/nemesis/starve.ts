@@ -1,5 +1,5 @@
-import type { EventQueue } from '../event-queue.js';
-import type { SimHost } from '../sim-host.js';
+import type { EventQueue } from '../event-queue.ts';
+import type { SimHost } from '../sim-host.ts';
 
 /** Lets the machine's process run for a twentieth of each period, while `lasts` returns true. */
 export function starve(queue: EventQueue, host: SimHost, periodMs: number, lasts: () => boolean): void {

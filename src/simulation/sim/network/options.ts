@@ -1,5 +1,5 @@
 /** A network's treatment of messages as drawn from the seed, without further disturbance. */
-import type { Prng } from '../../../base/stdx/index.js';
+import type { Prng } from '../../../base/stdx/index.ts';
 
 export interface NetworkOptions {
   /** The mean of an exponential distribution. */

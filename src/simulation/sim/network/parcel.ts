@@ -1,9 +1,9 @@
 /** What travels between two members of the whole-message network. */
 
-import { copyOf } from '../../../base/stdx/index.js';
-import { readRaftMessage } from '../../../member/peer/index.js';
-import type { PeerNotice } from '../../../member/server/index.js';
-import type { Message } from '../../../raft/index.js';
+import { copyOf } from '../../../base/stdx/index.ts';
+import { readRaftMessage } from '../../../member/peer/index.ts';
+import type { PeerNotice } from '../../../member/server/index.ts';
+import type { Message } from '../../../raft/index.ts';
 
 interface Envelope {
   /** The sender's cluster id. Messages from other clusters are rejected. */

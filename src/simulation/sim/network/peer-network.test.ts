@@ -1,16 +1,16 @@
 /** Bound proposals and notices on the whole-message network. The Lab's tests cover whole failovers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import type { PeerNotice } from '../../../member/server/index.js';
-import { EntryKind, type Message } from '../../../raft/index.js';
-import { EventHash } from '../event-hash.js';
-import { EventQueue } from '../event-queue.js';
-import { noFaults } from '../fault-counts.js';
-import type { Machine } from './machine.js';
-import { drawNetwork } from './options.js';
-import { SimPeerNetwork } from './peer-network.js';
-import { SimNetwork } from './sim-network.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import type { PeerNotice } from '../../../member/server/index.ts';
+import { EntryKind, type Message } from '../../../raft/index.ts';
+import { EventHash } from '../event-hash.ts';
+import { EventQueue } from '../event-queue.ts';
+import { noFaults } from '../fault-counts.ts';
+import type { Machine } from './machine.ts';
+import { drawNetwork } from './options.ts';
+import { SimPeerNetwork } from './peer-network.ts';
+import { SimNetwork } from './sim-network.ts';
 
 const PEERS = [1n, 2n].map((id) => ({ id, peerUrls: [`http://m${id}`] }));
 const ENTRIES = [{ kind: EntryKind.NORMAL, data: Uint8Array.of(7) }];

@@ -1,7 +1,7 @@
 /** The simulated network as one member process sees it. */
 
-import { assert, ByteWriter, copyOf } from '../../../base/stdx/index.js';
-import { readRaftMessage, writeRaftMessage } from '../../../member/peer/index.js';
+import { assert, ByteWriter, copyOf } from '../../../base/stdx/index.ts';
+import { readRaftMessage, writeRaftMessage } from '../../../member/peer/index.ts';
 import type {
   FailoverNetwork,
   LeaseForwarder,
@@ -11,13 +11,13 @@ import type {
   PeerReceiver,
   SnapshotReader,
   SnapshotWriter,
-} from '../../../member/server/index.js';
-import type { Message, SnapshotMessage } from '../../../raft/index.js';
-import type { Machine } from './machine.js';
-import { type MessageParcel, messageIn, type NoticeParcel, type Parcel } from './parcel.js';
-import { SimFailover } from './sim-failover.js';
-import type { Listener, SimNetwork } from './sim-network.js';
-import { SnapshotTransfer } from './snapshot-transfer.js';
+} from '../../../member/server/index.ts';
+import type { Message, SnapshotMessage } from '../../../raft/index.ts';
+import type { Machine } from './machine.ts';
+import { type MessageParcel, messageIn, type NoticeParcel, type Parcel } from './parcel.ts';
+import { SimFailover } from './sim-failover.ts';
+import type { Listener, SimNetwork } from './sim-network.ts';
+import { SnapshotTransfer } from './snapshot-transfer.ts';
 
 /** The sender; a real transport learns it when a connection begins. */
 export interface Identity {

@@ -4,9 +4,9 @@ import type {
   FailoverReceiver,
   PeerNotice,
   ProposalRoute,
-} from '../../../member/server/index.js';
-import type { Machine } from './machine.js';
-import type { Listener, SimNetwork } from './sim-network.js';
+} from '../../../member/server/index.ts';
+import type { Machine } from './machine.ts';
+import type { Listener, SimNetwork } from './sim-network.ts';
 
 /** The size of a packet that opens, closes or refuses a connection. */
 const PACKET_BYTES = 40;

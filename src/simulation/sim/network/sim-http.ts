@@ -1,11 +1,11 @@
 /** A joining member's requests to other machines, before it has streams to them. */
 
-import type { HttpClientResponse } from '../../../base/platform/index.js';
-import type { PeerClient } from '../../../member/lifecycle/index.js';
-import type { Member as RunningMember } from '../../../member/server/index.js';
-import type { Member } from '../../../store/membership/index.js';
-import type { Machine } from './machine.js';
-import type { SimNetwork } from './sim-network.js';
+import type { HttpClientResponse } from '../../../base/platform/index.ts';
+import type { PeerClient } from '../../../member/lifecycle/index.ts';
+import type { Member as RunningMember } from '../../../member/server/index.ts';
+import type { Member } from '../../../store/membership/index.ts';
+import type { Machine } from './machine.ts';
+import type { SimNetwork } from './sim-network.ts';
 
 /** A machine that is asked. */
 export interface Responder {

@@ -4,13 +4,13 @@
  * reaches whichever process listens at its address when it arrives.
  */
 
-import type { Prng } from '../../../base/stdx/index.js';
-import type { PeerReceiver, SnapshotWriter } from '../../../member/server/index.js';
-import type { EventQueue } from '../event-queue.js';
-import type { FaultCounts } from '../fault-counts.js';
-import type { Machine } from './machine.js';
-import type { NetworkOptions } from './options.js';
-import { type Parcel, sizeOf } from './parcel.js';
+import type { Prng } from '../../../base/stdx/index.ts';
+import type { PeerReceiver, SnapshotWriter } from '../../../member/server/index.ts';
+import type { EventQueue } from '../event-queue.ts';
+import type { FaultCounts } from '../fault-counts.ts';
+import type { Machine } from './machine.ts';
+import type { NetworkOptions } from './options.ts';
+import { type Parcel, sizeOf } from './parcel.ts';
 
 /**
  * Maximum number of messages in flight on a link. More are dropped, as by a real transport's bounded queue.

@@ -3,10 +3,10 @@
  * fail.
  */
 
-import { AssertionError, copyOf } from '../../../base/stdx/index.js';
-import type { SnapshotReader, SnapshotWriter } from '../../../member/server/index.js';
-import type { Machine } from './machine.js';
-import type { Listener, SimNetwork, Stream } from './sim-network.js';
+import { AssertionError, copyOf } from '../../../base/stdx/index.ts';
+import type { SnapshotReader, SnapshotWriter } from '../../../member/server/index.ts';
+import type { Machine } from './machine.ts';
+import type { Listener, SimNetwork, Stream } from './sim-network.ts';
 
 export interface SnapshotTransferParts {
   readonly network: SimNetwork;

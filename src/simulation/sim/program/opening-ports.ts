@@ -1,7 +1,7 @@
-import type { AssemblyPorts } from '../../../member/assembly/index.js';
-import type { StartPorts } from '../../../member/lifecycle/index.js';
-import type { Routes } from '../../../member/peer/index.js';
-import type { WebProcess } from '../web/connection-end.js';
+import type { AssemblyPorts } from '../../../member/assembly/index.ts';
+import type { StartPorts } from '../../../member/lifecycle/index.ts';
+import type { Routes } from '../../../member/peer/index.ts';
+import type { WebProcess } from '../web/connection-end.ts';
 
 /** What a program adds to the ports of the machine when it opens the member. */
 export interface OpeningPorts {

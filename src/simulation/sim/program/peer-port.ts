@@ -1,11 +1,11 @@
 /** The peer port of a process during one opening of its member or one recovery, and its requests to other peer ports. */
-import type { Closing, Opening, OwnReport } from '../../../member/lifecycle/index.js';
-import { type IncomingRequest, OutsideClient, type Respond, Routes } from '../../../member/peer/index.js';
-import { toJson } from '../network/sim-http.js';
-import type { ConnectionEnd, WebProcess } from '../web/connection-end.js';
-import { SimHttpCaller } from '../web/sim-http-caller.js';
-import type { SimWeb } from '../web/sim-web.js';
-import type { ProgramHost } from './program-host.js';
+import type { Closing, Opening, OwnReport } from '../../../member/lifecycle/index.ts';
+import { type IncomingRequest, OutsideClient, type Respond, Routes } from '../../../member/peer/index.ts';
+import { toJson } from '../network/sim-http.ts';
+import type { ConnectionEnd, WebProcess } from '../web/connection-end.ts';
+import { SimHttpCaller } from '../web/sim-http-caller.ts';
+import type { SimWeb } from '../web/sim-web.ts';
+import type { ProgramHost } from './program-host.ts';
 
 /** It listens at the machine's address until the member's network does. */
 export class PeerPort implements WebProcess {

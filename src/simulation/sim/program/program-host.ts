@@ -1,14 +1,14 @@
 /** A simulated machine as its program sees it. */
-import type { LogSink, Random } from '../../../base/platform/index.js';
-import type { DamageError } from '../../../base/stdx/index.js';
-import type { RaftStatus } from '../../../raft/index.js';
-import type { MemoryBackend, MemoryDisk } from '../../../store/storage/index.js';
-import type { Extras, FirstStart, SharedParts } from '../host-parts.js';
-import type { MemberProcess } from '../member-process.js';
-import type { MemoryCopies } from '../memory-copies.js';
-import type { Machine } from '../network/machine.js';
-import type { SimClock } from '../sim-clock.js';
-import type { OpeningPorts } from './opening-ports.js';
+import type { LogSink, Random } from '../../../base/platform/index.ts';
+import type { DamageError } from '../../../base/stdx/index.ts';
+import type { RaftStatus } from '../../../raft/index.ts';
+import type { MemoryBackend, MemoryDisk } from '../../../store/storage/index.ts';
+import type { Extras, FirstStart, SharedParts } from '../host-parts.ts';
+import type { MemberProcess } from '../member-process.ts';
+import type { MemoryCopies } from '../memory-copies.ts';
+import type { Machine } from '../network/machine.ts';
+import type { SimClock } from '../sim-clock.ts';
+import type { OpeningPorts } from './opening-ports.ts';
 
 /** Reported in addition to the member's own actions when a snapshot for a repair begins to arrive. */
 export const REPAIR_TRANSFER = 'receive-repair';

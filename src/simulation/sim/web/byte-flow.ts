@@ -2,8 +2,8 @@
  * One direction of a connection. As in TCP, bytes arrive once and in order: data that a fault blocks is
  * retransmitted until it gets through, followed by everything sent after it.
  */
-import type { SimNetwork } from '../network/sim-network.js';
-import type { ConnectionEnd } from './connection-end.js';
+import type { SimNetwork } from '../network/sim-network.ts';
+import type { ConnectionEnd } from './connection-end.ts';
 
 /** The number of bytes that the sender's kernel accepts without an acknowledgement. */
 const SYSTEM_BYTES = 65_536;

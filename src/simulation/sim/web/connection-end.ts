@@ -1,7 +1,7 @@
 /** One end of a connection, and the process that holds it. */
-import type { IncomingRequest, Respond } from '../../../member/peer/index.js';
-import type { FailoverReceiver } from '../../../member/server/index.js';
-import type { Machine } from '../network/machine.js';
+import type { IncomingRequest, Respond } from '../../../member/peer/index.ts';
+import type { FailoverReceiver } from '../../../member/server/index.ts';
+import type { Machine } from '../network/machine.ts';
 
 /** One member process and its connection ends. */
 export interface WebProcess {

@@ -2,10 +2,10 @@
  * A connection between two machines. A fault may cut it, which each end may or may not notice. A process that
  * exits closes it, whereas a power failure leaves the other end waiting.
  */
-import type { SimNetwork } from '../network/sim-network.js';
-import { ByteFlow, type FlowOwner } from './byte-flow.js';
-import type { ConnectionEnd, WebProcess } from './connection-end.js';
-import type { BrokenLinks } from './link-faults.js';
+import type { SimNetwork } from '../network/sim-network.ts';
+import { ByteFlow, type FlowOwner } from './byte-flow.ts';
+import type { ConnectionEnd, WebProcess } from './connection-end.ts';
+import type { BrokenLinks } from './link-faults.ts';
 
 /** How long the ends take to notice that it was cut. */
 const NOTICE_MS_MAX = 100;

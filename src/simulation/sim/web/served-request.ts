@@ -1,9 +1,9 @@
 /** The server's end of a request, and its response. */
 
-import type { BodyFlow, BodyReader, OutgoingRequest } from '../../../base/platform/index.js';
-import { concatBytes, encodeUtf8 } from '../../../base/stdx/index.js';
-import type { IncomingRequest, PeerResponse, PeerWriter } from '../../../member/peer/index.js';
-import type { Connection } from './connection.js';
+import type { BodyFlow, BodyReader, OutgoingRequest } from '../../../base/platform/index.ts';
+import { concatBytes, encodeUtf8 } from '../../../base/stdx/index.ts';
+import type { IncomingRequest, PeerResponse, PeerWriter } from '../../../member/peer/index.ts';
+import type { Connection } from './connection.ts';
 
 /** The client's end, which receives the response. */
 export interface ResponseReader {

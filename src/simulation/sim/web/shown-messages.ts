@@ -2,10 +2,10 @@
  * Tells the network's observer about the Raft messages inside the byte streams, so that the Raft Lab can draw them. It draws no
  * random number and schedules nothing, so a run is the same with and without an observer.
  */
-import type { Message, NodeId } from '../../../raft/index.js';
-import { markOf } from '../check/deliveries.js';
-import { encodeMessage } from '../network/peer-network.js';
-import type { Flight, SimNetwork } from '../network/sim-network.js';
+import type { Message, NodeId } from '../../../raft/index.ts';
+import { markOf } from '../check/deliveries.ts';
+import { encodeMessage } from '../network/peer-network.ts';
+import type { Flight, SimNetwork } from '../network/sim-network.ts';
 
 /** A message that has not arrived after this long is shown as lost. */
 const LOST_AFTER_MS = 3000;

@@ -1,6 +1,6 @@
 /** The server's real etcd peer network, running between simulated machines for one member process. */
 
-import type { NetworkIdentity } from '../../../member/lifecycle/index.js';
+import type { NetworkIdentity } from '../../../member/lifecycle/index.ts';
 import {
   type ClusterView,
   EtcdPeerNetwork,
@@ -8,17 +8,17 @@ import {
   type IncomingRequest,
   type Respond,
   type Routes,
-} from '../../../member/peer/index.js';
-import type { PeerReceiver, SnapshotReader } from '../../../member/server/index.js';
-import type { Message, SnapshotMessage } from '../../../raft/index.js';
-import type { StateMachine } from '../../../store/state-machine/index.js';
-import type { FaultCounts } from '../fault-counts.js';
-import type { Machine } from '../network/machine.js';
-import { toJson } from '../network/sim-http.js';
-import { Violation } from '../violation.js';
-import type { ConnectionEnd, WebProcess } from './connection-end.js';
-import { SimHttpCaller } from './sim-http-caller.js';
-import type { SimWeb } from './sim-web.js';
+} from '../../../member/peer/index.ts';
+import type { PeerReceiver, SnapshotReader } from '../../../member/server/index.ts';
+import type { Message, SnapshotMessage } from '../../../raft/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import type { FaultCounts } from '../fault-counts.ts';
+import type { Machine } from '../network/machine.ts';
+import { toJson } from '../network/sim-http.ts';
+import { Violation } from '../violation.ts';
+import type { ConnectionEnd, WebProcess } from './connection-end.ts';
+import { SimHttpCaller } from './sim-http-caller.ts';
+import type { SimWeb } from './sim-web.ts';
 
 export interface SimEtcdNetworkParts
   extends Pick<EtcdPeerNetworkOptions, 'clock' | 'random' | 'log' | 'electionMs'> {

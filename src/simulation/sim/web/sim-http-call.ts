@@ -1,7 +1,7 @@
 /** The client's end of a request. */
-import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../../base/platform/index.js';
-import type { Connection } from './connection.js';
-import { headerOf, type ResponseReader, ServedRequest } from './served-request.js';
+import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../../base/platform/index.ts';
+import type { Connection } from './connection.ts';
+import { headerOf, type ResponseReader, ServedRequest } from './served-request.ts';
 
 const HEAD_BYTES = 400;
 /** A body that breaks off does so within so many pieces. */

@@ -6,11 +6,11 @@ import type {
   HttpCaller,
   HttpCallHandlers,
   OutgoingRequest,
-} from '../../../base/platform/index.js';
-import type { Connection } from './connection.js';
-import type { WebProcess } from './connection-end.js';
-import { SimHttpCall } from './sim-http-call.js';
-import type { SimWeb } from './sim-web.js';
+} from '../../../base/platform/index.ts';
+import type { Connection } from './connection.ts';
+import type { WebProcess } from './connection-end.ts';
+import { SimHttpCall } from './sim-http-call.ts';
+import type { SimWeb } from './sim-web.ts';
 
 /** As in a server. */
 const SHARED_CONNECTIONS_MAX = 4;

@@ -1,10 +1,10 @@
 /** The machines of a run as HTTP/1.1 reaches them, over the links of the simulated network and with their faults. */
-import { Deliveries } from '../check/deliveries.js';
-import type { SimNetwork } from '../network/sim-network.js';
-import { Connection, type Machines } from './connection.js';
-import type { WebProcess } from './connection-end.js';
-import { BrokenLinks, type LinkFault } from './link-faults.js';
-import { ShownMessages } from './shown-messages.js';
+import { Deliveries } from '../check/deliveries.ts';
+import type { SimNetwork } from '../network/sim-network.ts';
+import { Connection, type Machines } from './connection.ts';
+import type { WebProcess } from './connection-end.ts';
+import { BrokenLinks, type LinkFault } from './link-faults.ts';
+import { ShownMessages } from './shown-messages.ts';
 
 export class SimWeb implements Machines {
   readonly network: SimNetwork;

@@ -2,8 +2,8 @@
  * The administrator enables auth, and then repeatedly grants and revokes one user's permission for some keys.
  * A write follows each revocation, and its revision marks when the permission was gone.
  */
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import { Status } from '../../../rpc/transport/index.js';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import { Status } from '../../../rpc/transport/index.ts';
 import {
   AuthEnableRequest,
   AuthRoleAddRequest,
@@ -13,11 +13,11 @@ import {
   AuthUserGrantRoleRequest,
   PermissionType,
   PutRequest,
-} from '../../../rpc/wire/index.js';
-import type { RightsRecord } from '../check/check-rights.js';
-import { comparable } from '../check/comparable-response.js';
-import { GUARDED_END, GUARDED_KEYS } from '../check/guarded-keys.js';
-import { type ClientParts, pickServing, send } from './client.js';
+} from '../../../rpc/wire/index.ts';
+import type { RightsRecord } from '../check/check-rights.ts';
+import { comparable } from '../check/comparable-response.ts';
+import { GUARDED_END, GUARDED_KEYS } from '../check/guarded-keys.ts';
+import { type ClientParts, pickServing, send } from './client.ts';
 
 const ROOT = 'root';
 export const GUEST = 'guest';

@@ -1,12 +1,12 @@
 /** A user who may touch some keys at times, and tries all the time. */
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import { Status } from '../../../rpc/transport/index.js';
-import { PutRequest, RangeRequest } from '../../../rpc/wire/index.js';
-import type { RightsRecord } from '../check/check-rights.js';
-import { GUARDED_END, GUARDED_KEYS } from '../check/guarded-keys.js';
-import type { KvRequest } from '../check/model.js';
-import { GUEST } from './auth-admin.js';
-import { type ClientParts, pickServing, send } from './client.js';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import { Status } from '../../../rpc/transport/index.ts';
+import { PutRequest, RangeRequest } from '../../../rpc/wire/index.ts';
+import type { RightsRecord } from '../check/check-rights.ts';
+import { GUARDED_END, GUARDED_KEYS } from '../check/guarded-keys.ts';
+import type { KvRequest } from '../check/model.ts';
+import { GUEST } from './auth-admin.ts';
+import { type ClientParts, pickServing, send } from './client.ts';
 
 const THINK_MS_MAX = 50;
 const KEYS = 3;

@@ -2,17 +2,17 @@
  * One client. It sends a request to any serving member, waits for the response or a time-out, pauses, and
  * repeats.
  */
-import type { Prng } from '../../../base/stdx/index.js';
-import { Status } from '../../../rpc/transport/index.js';
-import { isSerializable, type KvRequest } from '../check/model.js';
-import type { Operation, Outcome } from '../check/record.js';
-import type { EventHash } from '../event-hash.js';
-import type { EventQueue } from '../event-queue.js';
-import { GO_CLIENT, type SimCallListener } from '../sim-call.js';
-import type { SimHost } from '../sim-host.js';
-import { demand } from '../violation.js';
-import { bytesOf, KV_METHODS } from './kv-call.js';
-import type { Session } from './session.js';
+import type { Prng } from '../../../base/stdx/index.ts';
+import { Status } from '../../../rpc/transport/index.ts';
+import { isSerializable, type KvRequest } from '../check/model.ts';
+import type { Operation, Outcome } from '../check/record.ts';
+import type { EventHash } from '../event-hash.ts';
+import type { EventQueue } from '../event-queue.ts';
+import { GO_CLIENT, type SimCallListener } from '../sim-call.ts';
+import type { SimHost } from '../sim-host.ts';
+import { demand } from '../violation.ts';
+import { bytesOf, KV_METHODS } from './kv-call.ts';
+import type { Session } from './session.ts';
 
 export interface ClientParts {
   readonly queue: EventQueue;

@@ -1,6 +1,6 @@
 /** An operator's settings for a machine's first start. */
-import type { FirstStart } from '../host-parts.js';
-import type { SimHost } from '../sim-host.js';
+import type { FirstStart } from '../host-parts.ts';
+import type { SimHost } from '../sim-host.ts';
 
 /** A new cluster of machines with these names and URLs. */
 export function foundingStart(machines: readonly (readonly [name: string, url: string])[]): FirstStart {

@@ -1,5 +1,5 @@
 /** Random requests over few keys, so that they meet; every value is unique, so that each can be recognized. */
-import { compareBytes, EMPTY_BYTES, encodeUtf8, type Prng } from '../../../base/stdx/index.js';
+import { compareBytes, EMPTY_BYTES, encodeUtf8, type Prng } from '../../../base/stdx/index.ts';
 import {
   CompactionRequest,
   Compare,
@@ -12,9 +12,9 @@ import {
   SortOrder,
   SortTarget,
   TxnRequest,
-} from '../../../rpc/wire/index.js';
-import type { KvRequest } from '../check/model.js';
-import type { WorkloadOptions } from '../options.js';
+} from '../../../rpc/wire/index.ts';
+import type { KvRequest } from '../check/model.ts';
+import type { WorkloadOptions } from '../options.ts';
 
 const FROM_KEY = new Uint8Array([0]);
 /** No lease can be granted yet, so this one does not exist. */

@@ -3,8 +3,8 @@
  * member. It also writes like that. `check-locks.ts` checks its grants. Sometimes it uses Go's client-side recipe with the
  * same lease, and sometimes it gives up for good, and checks that it has not kept the lock.
  */
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import { Status } from '../../../rpc/transport/index.js';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import { Status } from '../../../rpc/transport/index.ts';
 import {
   CampaignRequest,
   CampaignResponse,
@@ -21,12 +21,12 @@ import {
   TxnRequest,
   TxnResponse,
   UnlockRequest,
-} from '../../../rpc/wire/index.js';
-import { describeCalm, LOCK_KEYS, type LockGrant } from '../check/check-locks.js';
-import { LEASE_KEYS } from '../check/lease-keys.js';
-import type { SimHost } from '../sim-host.js';
-import { demand } from '../violation.js';
-import { type ClientParts, pickServing, send } from './client.js';
+} from '../../../rpc/wire/index.ts';
+import { describeCalm, LOCK_KEYS, type LockGrant } from '../check/check-locks.ts';
+import { LEASE_KEYS } from '../check/lease-keys.ts';
+import type { SimHost } from '../sim-host.ts';
+import { demand } from '../violation.ts';
+import { type ClientParts, pickServing, send } from './client.ts';
 
 /** The leases are not renewed, so some end under a holder or a waiter. */
 const TTLS_SECONDS = [2, 4, 8] as const;

@@ -5,8 +5,8 @@ import {
   PutRequest,
   RangeRequest,
   TxnRequest,
-} from '../../../rpc/wire/index.js';
-import type { KvRequest } from '../check/model.js';
+} from '../../../rpc/wire/index.ts';
+import type { KvRequest } from '../check/model.ts';
 
 export const KV_METHODS: Readonly<Record<KvRequest['kind'], string>> = {
   range: '/etcdserverpb.KV/Range',

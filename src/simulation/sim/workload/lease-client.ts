@@ -2,8 +2,8 @@
  * A client that takes a lease, puts a key under it, keeps it alive for a while, and checks that the key
  * exists for the promised time. Then it stops renewing, and the cluster has to clean up.
  */
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import { Status } from '../../../rpc/transport/index.js';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import { Status } from '../../../rpc/transport/index.ts';
 import {
   LeaseGrantRequest,
   LeaseKeepAliveRequest,
@@ -11,11 +11,11 @@ import {
   PutRequest,
   RangeRequest,
   RangeResponse,
-} from '../../../rpc/wire/index.js';
-import { LEASE_KEYS } from '../check/lease-keys.js';
-import type { SimHost } from '../sim-host.js';
-import { Violation } from '../violation.js';
-import { type ClientParts, pickServing, send } from './client.js';
+} from '../../../rpc/wire/index.ts';
+import { LEASE_KEYS } from '../check/lease-keys.ts';
+import type { SimHost } from '../sim-host.ts';
+import { Violation } from '../violation.ts';
+import { type ClientParts, pickServing, send } from './client.ts';
 
 const PAUSE_MS_MAX = 2000;
 const RETRY_MS = 100;

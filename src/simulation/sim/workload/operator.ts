@@ -11,12 +11,12 @@ import {
   MemberPromoteRequest,
   MemberRemoveRequest,
   MoveLeaderRequest,
-} from '../../../rpc/wire/index.js';
-import type { FaultCounts } from '../fault-counts.js';
-import type { SimNetwork } from '../network/sim-network.js';
-import type { SimHost } from '../sim-host.js';
-import { type ClientParts, pickServing } from './client.js';
-import { foundingStart, joiningStart } from './first-start.js';
+} from '../../../rpc/wire/index.ts';
+import type { FaultCounts } from '../fault-counts.ts';
+import type { SimNetwork } from '../network/sim-network.ts';
+import type { SimHost } from '../sim-host.ts';
+import { type ClientParts, pickServing } from './client.ts';
+import { foundingStart, joiningStart } from './first-start.ts';
 
 const PATHS = {
   list: '/etcdserverpb.Cluster/MemberList',

@@ -1,9 +1,9 @@
 /** The record that all clients of a run share, and what they have seen so far. */
-import type { LockGrant } from '../check/check-locks.js';
-import { comparable } from '../check/comparable-response.js';
-import type { KvRequest } from '../check/model.js';
-import type { HashSample, Operation, SnapshotSample, WatchRecord } from '../check/record.js';
-import { demand } from '../violation.js';
+import type { LockGrant } from '../check/check-locks.ts';
+import { comparable } from '../check/comparable-response.ts';
+import type { KvRequest } from '../check/model.ts';
+import type { HashSample, Operation, SnapshotSample, WatchRecord } from '../check/record.ts';
+import { demand } from '../violation.ts';
 
 export class Session {
   readonly operations: Operation[] = [];

@@ -3,19 +3,19 @@
  * the last it got, as etcd's clients do; when a compaction has overtaken it, it begins a new watch at the compacted
  * revision.
  */
-import type { Prng } from '../../../base/stdx/index.js';
-import { Status } from '../../../rpc/transport/index.js';
+import type { Prng } from '../../../base/stdx/index.ts';
+import { Status } from '../../../rpc/transport/index.ts';
 import {
   type Event,
   FilterType,
   WatchCreateRequest,
   WatchRequest,
   WatchResponse,
-} from '../../../rpc/wire/index.js';
-import type { WatchRecord } from '../check/record.js';
-import { GO_CLIENT, type SimCall } from '../sim-call.js';
-import { demand } from '../violation.js';
-import { type ClientParts, pickServing } from './client.js';
+} from '../../../rpc/wire/index.ts';
+import type { WatchRecord } from '../check/record.ts';
+import { GO_CLIENT, type SimCall } from '../sim-call.ts';
+import { demand } from '../violation.ts';
+import { type ClientParts, pickServing } from './client.ts';
 
 /** How long a client takes to find another member. */
 const RESUME_MS_MAX = 200;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareBytes, concatBytes, copyOf, encodeUtf8, Prng } from '../../../base/stdx/index.js';
-import { BoltFile, isBucket } from '../bolt-file.js';
-import { BoltLayout } from '../bolt-layout.js';
-import { BoltWriter } from '../bolt-writer.js';
-import { CorruptBoltError } from '../errors.js';
-import { decodeMeta, putMeta, putUint16, putUint64 } from '../format.js';
-import { bytesSource } from '../source.js';
+import { compareBytes, concatBytes, copyOf, encodeUtf8, Prng } from '../../../base/stdx/index.ts';
+import { BoltFile, isBucket } from '../bolt-file.ts';
+import { BoltLayout } from '../bolt-layout.ts';
+import { BoltWriter } from '../bolt-writer.ts';
+import { CorruptBoltError } from '../errors.ts';
+import { decodeMeta, putMeta, putUint16, putUint64 } from '../format.ts';
+import { bytesSource } from '../source.ts';
 
 type Records = [Uint8Array, Uint8Array][];
 type Buckets = ReadonlyMap<string, Records>;

@@ -3,18 +3,18 @@
  * client saw depends on etcd's patch release, which the files do not record. Only that etcd can apply it.
  */
 
-import { ByteReader, copyOf, encodeUtf8 } from '../../../base/stdx/index.js';
-import { type Entry, EntryKind } from '../../../raft/index.js';
-import { HeaderEncoder, ReplicatedRequestView, RequestKind } from '../../../rpc/wire/index.js';
-import type { BoltFile } from '../../bolt/index.js';
-import { Cluster, OLDEST_RELEASE } from '../../membership/index.js';
-import { KeyValueFields, Store, type Table } from '../../mvcc/index.js';
-import { Persisted, StateMachine } from '../../state-machine/index.js';
-import { MemoryBackend } from '../../storage/index.js';
-import { EtcdEntries } from '../entry/etcd-entries.js';
-import { copyRecords } from '../snapshot/snapshot-import.js';
-import { EtcdDataError } from './errors.js';
-import type { EtcdDatabase } from './etcd-database.js';
+import { ByteReader, copyOf, encodeUtf8 } from '../../../base/stdx/index.ts';
+import { type Entry, EntryKind } from '../../../raft/index.ts';
+import { HeaderEncoder, ReplicatedRequestView, RequestKind } from '../../../rpc/wire/index.ts';
+import type { BoltFile } from '../../bolt/index.ts';
+import { Cluster, OLDEST_RELEASE } from '../../membership/index.ts';
+import { KeyValueFields, Store, type Table } from '../../mvcc/index.ts';
+import { Persisted, StateMachine } from '../../state-machine/index.ts';
+import { MemoryBackend } from '../../storage/index.ts';
+import { EtcdEntries } from '../entry/etcd-entries.ts';
+import { copyRecords } from '../snapshot/snapshot-import.ts';
+import { EtcdDataError } from './errors.ts';
+import type { EtcdDatabase } from './etcd-database.ts';
 
 /** Throws {@link EtcdDataError} if an entry after the database's last one is contested. */
 export async function refuseContestedTail(

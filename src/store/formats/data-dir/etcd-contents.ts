@@ -1,9 +1,9 @@
 /** Counts what etcd's database holds, for an estimate of the memory that it will need. */
-import { ByteReader, copyOf, encodeUtf8 } from '../../../base/stdx/index.js';
-import type { BoltFile } from '../../bolt/index.js';
-import { KeyValueFields } from '../../mvcc/index.js';
-import { mainRevisionOf } from '../snapshot/key-records.js';
-import { recordsOf } from './etcd-database.js';
+import { ByteReader, copyOf, encodeUtf8 } from '../../../base/stdx/index.ts';
+import type { BoltFile } from '../../bolt/index.ts';
+import { KeyValueFields } from '../../mvcc/index.ts';
+import { mainRevisionOf } from '../snapshot/key-records.ts';
+import { recordsOf } from './etcd-database.ts';
 
 export interface StoreCounts {
   /** A key that was deleted and created again since the last compaction counts twice. */

@@ -3,15 +3,15 @@
  * elsewhere.
  */
 
-import { copyOf, decodeUtf8, encodeUtf8, MalformedError } from '../../../base/stdx/index.js';
-import { AlarmMember, AlarmType, type DowngradeTarget } from '../../../rpc/wire/index.js';
-import type { BoltCursor, BoltFile } from '../../bolt/index.js';
-import { Cluster } from '../../membership/index.js';
-import type { BackendTransaction } from '../../mvcc/index.js';
-import { AgreedVersion, Downgrade } from '../../state-machine/index.js';
-import { idOfText } from '../entry/effects.js';
-import { memberOf, parseMemberJson } from '../entry/member-json.js';
-import { EtcdDataError } from './errors.js';
+import { copyOf, decodeUtf8, encodeUtf8, MalformedError } from '../../../base/stdx/index.ts';
+import { AlarmMember, AlarmType, type DowngradeTarget } from '../../../rpc/wire/index.ts';
+import type { BoltCursor, BoltFile } from '../../bolt/index.ts';
+import { Cluster } from '../../membership/index.ts';
+import type { BackendTransaction } from '../../mvcc/index.ts';
+import { AgreedVersion, Downgrade } from '../../state-machine/index.ts';
+import { idOfText } from '../entry/effects.ts';
+import { memberOf, parseMemberJson } from '../entry/member-json.ts';
+import { EtcdDataError } from './errors.ts';
 
 export interface EtcdDatabase {
   /** Index and term of the last entry that was applied. */

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ConfChangeStep, EMPTY_CONF_STATE, type Entry, EntryKind } from '../../../raft/index.js';
-import { MemberChange } from '../../../rpc/wire/index.js';
-import { Cluster, type Member } from '../../membership/index.js';
-import { MemoryDisk } from '../../storage/index.js';
-import { EtcdEntries } from '../entry/etcd-entries.js';
-import type { EtcdDatabase } from './etcd-database.js';
-import { membershipOf } from './membership.js';
-import { readEtcdLog } from './wal-reader.js';
-import { FIRST_LOG_FILE, newEtcdLog, newEtcdSnapshot } from './wal-writer.js';
+import { type ConfChangeStep, EMPTY_CONF_STATE, type Entry, EntryKind } from '../../../raft/index.ts';
+import { MemberChange } from '../../../rpc/wire/index.ts';
+import { Cluster, type Member } from '../../membership/index.ts';
+import { MemoryDisk } from '../../storage/index.ts';
+import { EtcdEntries } from '../entry/etcd-entries.ts';
+import type { EtcdDatabase } from './etcd-database.ts';
+import { membershipOf } from './membership.ts';
+import { readEtcdLog } from './wal-reader.ts';
+import { FIRST_LOG_FILE, newEtcdLog, newEtcdSnapshot } from './wal-writer.ts';
 
 const POINT = { index: 10, term: 2, confState: { ...EMPTY_CONF_STATE, voters: [1n] } };
 

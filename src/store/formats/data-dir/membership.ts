@@ -12,15 +12,15 @@ import {
   type Entry,
   EntryKind,
   sameConfState,
-} from '../../../raft/index.js';
-import { ClusterVersion, MemberAttributes, RequestKind } from '../../../rpc/wire/index.js';
-import { Cluster } from '../../membership/index.js';
-import { changeMembers } from '../../state-machine/index.js';
-import { clusterEffectOf } from '../entry/cluster-entries.js';
-import { changeOf } from '../entry/effects.js';
-import { EtcdDataError } from './errors.js';
-import type { EtcdDatabase } from './etcd-database.js';
-import type { EtcdLog } from './wal-reader.js';
+} from '../../../raft/index.ts';
+import { ClusterVersion, MemberAttributes, RequestKind } from '../../../rpc/wire/index.ts';
+import { Cluster } from '../../membership/index.ts';
+import { changeMembers } from '../../state-machine/index.ts';
+import { clusterEffectOf } from '../entry/cluster-entries.ts';
+import { changeOf } from '../entry/effects.ts';
+import { EtcdDataError } from './errors.ts';
+import type { EtcdDatabase } from './etcd-database.ts';
+import type { EtcdLog } from './wal-reader.ts';
 
 export interface EtcdMembership {
   readonly cluster: Cluster;

@@ -1,8 +1,8 @@
 /** Reads etcd's `.snap` files: the Raft configuration and the v2 store as of one log index. */
-import type { Disk } from '../../../base/platform/index.js';
-import { ByteReader, crc32c, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.js';
-import { readV2Store, type V2Store } from '../entry/v2-store-reader.js';
-import { contentOf, decodeConfState, type LoggedSnapshot, numbersOf } from './wal-fields.js';
+import type { Disk } from '../../../base/platform/index.ts';
+import { ByteReader, crc32c, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.ts';
+import { readV2Store, type V2Store } from '../entry/v2-store-reader.ts';
+import { contentOf, decodeConfState, type LoggedSnapshot, numbersOf } from './wal-fields.ts';
 
 export interface SnapFile extends LoggedSnapshot {
   /** Undefined if the file has no v2 store. */

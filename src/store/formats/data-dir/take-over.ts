@@ -4,16 +4,16 @@
  * still form the same cluster. As after any restart, the next election decides which uncommitted entries survive.
  */
 
-import { MalformedError } from '../../../base/stdx/index.js';
-import { type Entry, EntryKind, type HardState } from '../../../raft/index.js';
-import { BoltFile, type BoltSource, CorruptBoltError } from '../../bolt/index.js';
-import { UNKNOWN_RELEASE } from '../../membership/index.js';
-import type { Backend } from '../../mvcc/index.js';
-import { EtcdPeers, type Identity, Persisted } from '../../state-machine/index.js';
-import type { SnapshotMarker } from '../../storage/index.js';
-import { SnapshotError } from '../snapshot/snapshot-error.js';
-import { importRecords } from '../snapshot/snapshot-import.js';
-import { EtcdDataError } from './errors.js';
+import { MalformedError } from '../../../base/stdx/index.ts';
+import { type Entry, EntryKind, type HardState } from '../../../raft/index.ts';
+import { BoltFile, type BoltSource, CorruptBoltError } from '../../bolt/index.ts';
+import { UNKNOWN_RELEASE } from '../../membership/index.ts';
+import type { Backend } from '../../mvcc/index.ts';
+import { EtcdPeers, type Identity, Persisted } from '../../state-machine/index.ts';
+import type { SnapshotMarker } from '../../storage/index.ts';
+import { SnapshotError } from '../snapshot/snapshot-error.ts';
+import { importRecords } from '../snapshot/snapshot-import.ts';
+import { EtcdDataError } from './errors.ts';
 import {
   type EtcdDatabase,
   MINOR_MIN,
@@ -21,9 +21,9 @@ import {
   readEtcdDatabase,
   refuseCorruptAlarm,
   writeAgreement,
-} from './etcd-database.js';
-import { type EtcdMembership, membershipOf } from './membership.js';
-import type { EtcdLog } from './wal-reader.js';
+} from './etcd-database.ts';
+import { type EtcdMembership, membershipOf } from './membership.ts';
+import type { EtcdLog } from './wal-reader.ts';
 
 /** Applied entries are kept for lagging followers: as many as etcd keeps, up to a size limit. */
 const ENTRIES_KEPT = 5000;

@@ -1,5 +1,5 @@
-import { v2ClientRequestOf } from '../entry/cluster-entries.js';
-import type { EtcdLog } from './wal-reader.js';
+import { v2ClientRequestOf } from '../entry/cluster-entries.ts';
+import type { EtcdLog } from './wal-reader.ts';
 
 /**
  * The number of keys that clients have stored through the v2 API, which Quoin does not serve. It is an estimate: conditions and

@@ -1,8 +1,8 @@
 /** Decodes the protobuf messages in etcd's log and snapshot files. */
-import { type Disk, DiskError, type DiskFile } from '../../../base/platform/index.js';
-import { ByteReader, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.js';
-import { type ConfState, EMPTY_CONF_STATE, type Entry, type HardState } from '../../../raft/index.js';
-import { EtcdDataError } from './errors.js';
+import { type Disk, DiskError, type DiskFile } from '../../../base/platform/index.ts';
+import { ByteReader, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.ts';
+import { type ConfState, EMPTY_CONF_STATE, type Entry, type HardState } from '../../../raft/index.ts';
+import { EtcdDataError } from './errors.ts';
 
 /** A snapshot that is recorded in the log. */
 export interface LoggedSnapshot {

@@ -1,10 +1,10 @@
 /** Reads etcd's write-ahead log: files named by sequence and first index, read in order and checked as etcd does it. */
-import type { Disk } from '../../../base/platform/index.js';
-import { copyOf, crc32c, MalformedError } from '../../../base/stdx/index.js';
-import { EMPTY_CONF_STATE, EMPTY_HARD_STATE, type Entry, type HardState } from '../../../raft/index.js';
-import { isClusterEntry } from '../entry/cluster-entries.js';
-import { EtcdDataError } from './errors.js';
-import { readNewestSnapFile, type SnapFile } from './snap-file.js';
+import type { Disk } from '../../../base/platform/index.ts';
+import { copyOf, crc32c, MalformedError } from '../../../base/stdx/index.ts';
+import { EMPTY_CONF_STATE, EMPTY_HARD_STATE, type Entry, type HardState } from '../../../raft/index.ts';
+import { isClusterEntry } from '../entry/cluster-entries.ts';
+import { EtcdDataError } from './errors.ts';
+import { readNewestSnapFile, type SnapFile } from './snap-file.ts';
 import {
   contentOf,
   decodeEntry,
@@ -12,7 +12,7 @@ import {
   decodeSnapshot,
   type LoggedSnapshot,
   numbersOf,
-} from './wal-fields.js';
+} from './wal-fields.ts';
 import {
   decodeWalRecord,
   frameAt,
@@ -20,7 +20,7 @@ import {
   isTorn,
   type WalRecord,
   WalRecordType,
-} from './wal-records.js';
+} from './wal-records.ts';
 
 const FILE_NAME = /^([0-9a-f]{16})-([0-9a-f]{16})\.wal$/;
 

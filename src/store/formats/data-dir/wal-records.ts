@@ -3,7 +3,7 @@
  * message {1 type, 2 crc, 3 data}, and zeros up to a multiple of eight. Each crc continues from the previous one,
  * across files. A file begins with a record that holds the previous file's last crc.
  */
-import { ByteReader, ByteWriter, crc32c, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.js';
+import { ByteReader, ByteWriter, crc32c, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.ts';
 
 export const WalRecordType = { METADATA: 1, ENTRY: 2, HARD_STATE: 3, CRC: 4, SNAPSHOT: 5 } as const;
 

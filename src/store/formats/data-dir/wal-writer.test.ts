@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteWriter, EMPTY_BYTES, Prng } from '../../../base/stdx/index.js';
-import { EMPTY_CONF_STATE, type Entry, EntryKind } from '../../../raft/index.js';
-import { MemoryDisk } from '../../storage/index.js';
-import { readEtcdLog } from './wal-reader.js';
-import { FIRST_LOG_FILE, newEtcdLog, type Promises } from './wal-writer.js';
+import { ByteWriter, EMPTY_BYTES, Prng } from '../../../base/stdx/index.ts';
+import { EMPTY_CONF_STATE, type Entry, EntryKind } from '../../../raft/index.ts';
+import { MemoryDisk } from '../../storage/index.ts';
+import { readEtcdLog } from './wal-reader.ts';
+import { FIRST_LOG_FILE, newEtcdLog, type Promises } from './wal-writer.ts';
 
 const IDENTITY = { clusterId: 7n, memberId: 0xffff_ffff_ffff_fff1n };
 const POINT = {

@@ -1,12 +1,12 @@
 /** Writes the log with which an etcd member starts from a given state. It begins after that state's last entry. */
 
-import { ByteWriter, crc32c, EMPTY_BYTES, encodeUtf8 } from '../../../base/stdx/index.js';
-import { type ConfState, type Entry, type HardState, NOBODY } from '../../../raft/index.js';
-import type { Cluster } from '../../membership/index.js';
-import type { Identity, StatePoint } from '../../state-machine/index.js';
-import { v2StoreOf } from '../entry/v2-store.js';
-import { snapFileName } from './snap-file.js';
-import { WalFileWriter, WalRecordType } from './wal-records.js';
+import { ByteWriter, crc32c, EMPTY_BYTES, encodeUtf8 } from '../../../base/stdx/index.ts';
+import { type ConfState, type Entry, type HardState, NOBODY } from '../../../raft/index.ts';
+import type { Cluster } from '../../membership/index.ts';
+import type { Identity, StatePoint } from '../../state-machine/index.ts';
+import { v2StoreOf } from '../entry/v2-store.ts';
+import { snapFileName } from './snap-file.ts';
+import { WalFileWriter, WalRecordType } from './wal-records.ts';
 
 /** The name of a log's first file. */
 export const FIRST_LOG_FILE = '0000000000000000-0000000000000000.wal';

@@ -1,9 +1,9 @@
 /** The log entries that etcd applies to its v2 store: membership changes, members' names, the cluster version and v2 keys. */
-import { type Entry, EntryKind } from '../../../raft/index.js';
-import { RequestKind } from '../../../rpc/wire/index.js';
-import { decodeV2Request, type Effect, effectOfField, effectOfV2, type V2Request } from './effects.js';
-import { Field } from './fields.js';
-import { EtcdRequestView } from './read-request.js';
+import { type Entry, EntryKind } from '../../../raft/index.ts';
+import { RequestKind } from '../../../rpc/wire/index.ts';
+import { decodeV2Request, type Effect, effectOfField, effectOfV2, type V2Request } from './effects.ts';
+import { Field } from './fields.ts';
+import { EtcdRequestView } from './read-request.ts';
 
 const view = new EtcdRequestView(0);
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteWriter, encodeUtf8, MalformedError } from '../../../base/stdx/index.js';
-import { EMPTY_CONF_STATE, type Entry, EntryKind } from '../../../raft/index.js';
+import { ByteWriter, encodeUtf8, MalformedError } from '../../../base/stdx/index.ts';
+import { EMPTY_CONF_STATE, type Entry, EntryKind } from '../../../raft/index.ts';
 import {
   CompactionRequest,
   HeaderEncoder,
@@ -11,12 +11,12 @@ import {
   ReplicatedRequestView,
   RequestKind,
   TxnRequest,
-} from '../../../rpc/wire/index.js';
-import { Cluster } from '../../membership/index.js';
-import { Store } from '../../mvcc/index.js';
-import { StateMachine } from '../../state-machine/index.js';
-import { MemoryBackend } from '../../storage/index.js';
-import { EtcdEntries } from './etcd-entries.js';
+} from '../../../rpc/wire/index.ts';
+import { Cluster } from '../../membership/index.ts';
+import { Store } from '../../mvcc/index.ts';
+import { StateMachine } from '../../state-machine/index.ts';
+import { MemoryBackend } from '../../storage/index.ts';
+import { EtcdEntries } from './etcd-entries.ts';
 
 const entries = new EtcdEntries({ memberId: 2n, leaseTtlMin: 2, learnersMax: () => 1 });
 

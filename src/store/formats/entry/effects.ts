@@ -8,14 +8,14 @@ import {
   decodeUtf8,
   EMPTY_BYTES,
   MalformedError,
-} from '../../../base/stdx/index.js';
+} from '../../../base/stdx/index.ts';
 import {
   type ConfChange,
   decodeConfChange,
   type Entry,
   EntryKind,
   isLeaveJoint,
-} from '../../../raft/index.js';
+} from '../../../raft/index.ts';
 import {
   ClusterVersion,
   LeaseCheckpointRequest,
@@ -24,9 +24,9 @@ import {
   MemberAttributes,
   MemberChange,
   RequestKind,
-} from '../../../rpc/wire/index.js';
-import { Field, WITHOUT_EFFECT } from './fields.js';
-import { parseMemberJson } from './member-json.js';
+} from '../../../rpc/wire/index.ts';
+import { Field, WITHOUT_EFFECT } from './fields.ts';
+import { parseMemberJson } from './member-json.ts';
 
 /** The effect of an entry, as an internal request. */
 export type Effect = readonly [kind: RequestKind, body: Uint8Array];

@@ -7,8 +7,8 @@ import {
   encodeUtf8,
   MalformedError,
   Prng,
-} from '../../../base/stdx/index.js';
-import { decodeConfChange, type Entry, EntryKind } from '../../../raft/index.js';
+} from '../../../base/stdx/index.ts';
+import { decodeConfChange, type Entry, EntryKind } from '../../../raft/index.ts';
 import {
   ClusterVersion,
   DeleteRangeRequest,
@@ -20,9 +20,9 @@ import {
   ReplicatedRequestView,
   RequestKind,
   TokenIssue,
-} from '../../../rpc/wire/index.js';
-import { EtcdEntries } from './etcd-entries.js';
-import { REQUEST_IDS, readRequestId, writeRequestId } from './request-id.js';
+} from '../../../rpc/wire/index.ts';
+import { EtcdEntries } from './etcd-entries.ts';
+import { REQUEST_IDS, readRequestId, writeRequestId } from './request-id.ts';
 
 const MEMBER = 0x8e9e05c52164694dn;
 const options = { memberId: MEMBER, leaseTtlMin: 2, learnersMax: () => 1 };

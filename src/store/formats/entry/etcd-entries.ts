@@ -13,8 +13,8 @@ import {
   equalBytes,
   Slab,
   type SlabSizes,
-} from '../../../base/stdx/index.js';
-import { type ConfChange, type ConfChangeStep, type Entry, encodeConfChange } from '../../../raft/index.js';
+} from '../../../base/stdx/index.ts';
+import { type ConfChange, type ConfChangeStep, type Entry, encodeConfChange } from '../../../raft/index.ts';
 import {
   AS_OF_ENTRY,
   AuthUserAddRequest,
@@ -29,14 +29,14 @@ import {
   type ReplicatedRequestView,
   RequestKind,
   TokenIssue,
-} from '../../../rpc/wire/index.js';
-import { v2ClientRequestOf } from './cluster-entries.js';
-import { changeOf, type Effect, effectOfField, effectOfV2 } from './effects.js';
-import { Field, HEADER_TAG, KIND_OF_FIELD, ROOT } from './fields.js';
-import { encodeMemberJson } from './member-json.js';
-import { EtcdRequestView } from './read-request.js';
-import { ownerOf, REQUEST_IDS, readRequestId, writeRequestId } from './request-id.js';
-import { writeRequest } from './write-request.js';
+} from '../../../rpc/wire/index.ts';
+import { v2ClientRequestOf } from './cluster-entries.ts';
+import { changeOf, type Effect, effectOfField, effectOfV2 } from './effects.ts';
+import { Field, HEADER_TAG, KIND_OF_FIELD, ROOT } from './fields.ts';
+import { encodeMemberJson } from './member-json.ts';
+import { EtcdRequestView } from './read-request.ts';
+import { ownerOf, REQUEST_IDS, readRequestId, writeRequestId } from './request-id.ts';
+import { writeRequest } from './write-request.ts';
 
 export interface EtcdEntriesOptions {
   readonly memberId: bigint;

@@ -1,5 +1,5 @@
 /** Fields of etcd's InternalRaftRequest. */
-import { RequestKind } from '../../../rpc/wire/index.js';
+import { RequestKind } from '../../../rpc/wire/index.ts';
 
 export const Field = {
   /** The field of an etcd v2 request. It holds a message only if the enclosing request is v3. */

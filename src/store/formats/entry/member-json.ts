@@ -1,7 +1,7 @@
 /** Members in etcd's JSON, where ids are numbers that JavaScript would round. */
 
-import { decodeUtf8, MalformedError } from '../../../base/stdx/index.js';
-import type { Member } from '../../membership/index.js';
+import { decodeUtf8, MalformedError } from '../../../base/stdx/index.ts';
+import type { Member } from '../../membership/index.ts';
 
 export interface MemberJson {
   readonly id: bigint | undefined;

@@ -1,8 +1,8 @@
 /** Locates the parts of an entry in etcd's format, in one pass and without copying. */
-import { ByteReader, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { OVERLONG_REVISION, readAuthRevision } from '../../../rpc/wire/index.js';
-import { Field, HEADER_TAG } from './fields.js';
-import { readRequestId } from './request-id.js';
+import { ByteReader, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { OVERLONG_REVISION, readAuthRevision } from '../../../rpc/wire/index.ts';
+import { Field, HEADER_TAG } from './fields.ts';
+import { readRequestId } from './request-id.ts';
 
 export class EtcdRequestView {
   /** 0 if the entry holds an etcd v2 request. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteWriter, encodeUtf8 } from '../../../base/stdx/index.js';
-import { DeleteRangeRequest, RequestKind, TxnRequest } from '../../../rpc/wire/index.js';
-import { needsReencoding } from './reencoding.js';
+import { ByteWriter, encodeUtf8 } from '../../../base/stdx/index.ts';
+import { DeleteRangeRequest, RequestKind, TxnRequest } from '../../../rpc/wire/index.ts';
+import { needsReencoding } from './reencoding.ts';
 
 const KEY = encodeUtf8('k');
 

@@ -3,8 +3,8 @@
  * exceptions would be misread by etcd members or crash them: a `range_end` that is present but empty, an operation with
  * two requests (Quoin merges them, etcd takes the last), and fields that only lenient decoders skip.
  */
-import { ByteReader, MalformedError } from '../../../base/stdx/index.js';
-import { MESSAGE_DEPTH_MAX, RequestKind, TxnKey } from '../../../rpc/wire/index.js';
+import { ByteReader, MalformedError } from '../../../base/stdx/index.ts';
+import { MESSAGE_DEPTH_MAX, RequestKind, TxnKey } from '../../../rpc/wire/index.ts';
 
 const reader = new ByteReader();
 

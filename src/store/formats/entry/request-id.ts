@@ -4,7 +4,7 @@
  *
  * The varint is written and read in parts of 28 bits (four bytes), which avoids BigInt.
  */
-import { type ByteReader, type ByteWriter, MalformedError } from '../../../base/stdx/index.js';
+import { type ByteReader, type ByteWriter, MalformedError } from '../../../base/stdx/index.ts';
 
 /** The counters of this member's requests are less than this. */
 export const REQUEST_IDS = 2 ** 48;

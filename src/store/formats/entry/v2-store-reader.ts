@@ -3,10 +3,10 @@
  * the database can be stale, and etcd 3.5 never reads it.
  */
 
-import { decodeUtf8, encodeUtf8, MalformedError } from '../../../base/stdx/index.js';
-import { Cluster } from '../../membership/index.js';
-import { idOfText } from './effects.js';
-import { memberOf, parseMemberJson } from './member-json.js';
+import { decodeUtf8, encodeUtf8, MalformedError } from '../../../base/stdx/index.ts';
+import { Cluster } from '../../membership/index.ts';
+import { idOfText } from './effects.ts';
+import { memberOf, parseMemberJson } from './member-json.ts';
 
 export interface V2Store {
   readonly cluster: Cluster;

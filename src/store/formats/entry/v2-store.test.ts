@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster } from '../../membership/index.js';
-import { v2StoreOf } from './v2-store.js';
+import { Cluster } from '../../membership/index.ts';
+import { v2StoreOf } from './v2-store.ts';
 
 test('the store is JSON with a full-length event queue, because a shorter one crashes etcd', () => {
   const { Root, WatcherHub } = JSON.parse(v2StoreOf(new Cluster(), '3.5.0'));

@@ -2,7 +2,7 @@
  * Writes the members as an etcd v2 store, which Raft snapshots still carry. etcd 3.5 reads the members from it, and 3.6
  * must be able to parse it. Ids and times do not matter, but the event queue must have its full length.
  */
-import type { Cluster, Member } from '../../membership/index.js';
+import type { Cluster, Member } from '../../membership/index.ts';
 
 const NEVER = '0001-01-01T00:00:00Z';
 const EVENTS = 1000;

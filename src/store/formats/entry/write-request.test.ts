@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { allocateWithHeadroom, encodeUtf8, equalBytes, Prng, Slab } from '../../../base/stdx/index.js';
-import { PutRequest, RequestKind } from '../../../rpc/wire/index.js';
-import { writeRequest } from './write-request.js';
+import { allocateWithHeadroom, encodeUtf8, equalBytes, Prng, Slab } from '../../../base/stdx/index.ts';
+import { PutRequest, RequestKind } from '../../../rpc/wire/index.ts';
+import { writeRequest } from './write-request.ts';
 
 test('a large request becomes its entry in place, with the bytes that a copy would have', () => {
   const slab = new Slab({ first: 64, others: 64, pieceMax: 32 });

@@ -9,7 +9,7 @@ import {
   HEADROOM_CONTENT_BYTES_MIN,
   prependInPlace,
   type Slab,
-} from '../../../base/stdx/index.js';
+} from '../../../base/stdx/index.ts';
 import {
   beginLength,
   ClusterVersion,
@@ -25,10 +25,10 @@ import {
   RequestKind,
   TokenIssue,
   TxnRequest,
-} from '../../../rpc/wire/index.js';
-import { FIELD_OF_KIND, Field } from './fields.js';
-import { needsReencoding } from './reencoding.js';
-import { writeRequestId } from './request-id.js';
+} from '../../../rpc/wire/index.ts';
+import { FIELD_OF_KIND, Field } from './fields.ts';
+import { needsReencoding } from './reencoding.ts';
+import { writeRequestId } from './request-id.ts';
 
 /** An upper bound on the size of the tags, lengths, id and auth revision. */
 const OVERHEAD_BYTES = 48;

@@ -3,9 +3,9 @@
  * unchanged. `lease-records.ts` and `etcd-records.ts` have the records that are converted.
  */
 
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import type { Table } from '../../mvcc/index.js';
-import { LONG_ROLES_KEY, LONG_USERS_KEY } from '../../state-machine/index.js';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import type { Table } from '../../mvcc/index.ts';
+import { LONG_ROLES_KEY, LONG_USERS_KEY } from '../../state-machine/index.ts';
 
 /** A bucket that corresponds to a table, or to the keys of a table that begin with `prefix`. */
 export interface CopiedBucket {

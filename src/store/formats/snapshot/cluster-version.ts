@@ -1,5 +1,5 @@
-import type { BackendReader } from '../../mvcc/index.js';
-import { AgreedVersion } from '../../state-machine/index.js';
+import type { BackendReader } from '../../mvcc/index.ts';
+import { AgreedVersion } from '../../state-machine/index.ts';
 
 /**
  * Returns the cluster version of `view` for etcd. If none is decided, it is the initial version, because a higher one

@@ -3,11 +3,11 @@
  * applied index is big-endian.
  */
 
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import type { ConfState } from '../../../raft/index.js';
-import type { DowngradeTarget } from '../../../rpc/wire/index.js';
-import type { Cluster } from '../../membership/index.js';
-import { encodeMemberJson } from '../entry/member-json.js';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import type { ConfState } from '../../../raft/index.ts';
+import type { DowngradeTarget } from '../../../rpc/wire/index.ts';
+import type { Cluster } from '../../membership/index.ts';
+import { encodeMemberJson } from '../entry/member-json.ts';
 
 export type EtcdRecord = readonly [key: Uint8Array, value: Uint8Array];
 

@@ -1,16 +1,16 @@
 /** The hash that `HashPass` of mvcc defines, taken from a snapshot file without loading it into a store. */
-import { RunningCrc32c } from '../../../base/stdx/index.js';
-import type { BoltFile } from '../../bolt/index.js';
+import { RunningCrc32c } from '../../../base/stdx/index.ts';
+import type { BoltFile } from '../../bolt/index.ts';
 import {
   CheckedRecord,
   type HashKvRun,
   LiveRecords,
   mainOfRevisionKey,
   type Table,
-} from '../../mvcc/index.js';
-import { KEY_BUCKET } from './buckets.js';
-import { damageOfRecord } from './key-records.js';
-import { copyRecords, scheduledCompactionOf } from './snapshot-import.js';
+} from '../../mvcc/index.ts';
+import { KEY_BUCKET } from './buckets.ts';
+import { damageOfRecord } from './key-records.ts';
+import { copyRecords, scheduledCompactionOf } from './snapshot-import.ts';
 
 export type KeysHash = Pick<HashKvRun, 'status' | 'hash' | 'hashRevision' | 'compactRevision'>;
 

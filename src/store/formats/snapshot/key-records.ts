@@ -9,7 +9,7 @@
  * lives.
  */
 
-import { ByteReader, ByteWriter, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.js';
+import { ByteReader, ByteWriter, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.ts';
 import {
   isRevisionKey,
   mainOfRevisionKey,
@@ -17,8 +17,8 @@ import {
   REVISION_KEY_BYTES,
   subOfRevisionKey,
   TOMBSTONE_KEY_BYTES,
-} from '../../mvcc/index.js';
-import { SnapshotError } from './snapshot-error.js';
+} from '../../mvcc/index.ts';
+import { SnapshotError } from './snapshot-error.ts';
 
 /** Tag of a KeyValue's first field, the key. */
 const KEY_FIELD_TAG = 0x0a;

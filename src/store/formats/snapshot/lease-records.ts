@@ -2,7 +2,7 @@
  * Converts lease records for etcd's files, and back. etcd renews a lease only by its stored checkpoint, whatever it confirms to
  * the client. A file therefore has the checkpoint in a field that etcd skips.
  */
-import { LeaseFileRecord, LeaseRecord } from '../../../rpc/wire/index.js';
+import { LeaseFileRecord, LeaseRecord } from '../../../rpc/wire/index.ts';
 
 export function leaseForFile(value: Uint8Array): Uint8Array {
   const lease = LeaseRecord.decode(value);

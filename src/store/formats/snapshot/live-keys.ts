@@ -1,9 +1,9 @@
 /** Finds the live keys of a snapshot file. */
-import type { BoltCursor, BoltFile } from '../../bolt/index.js';
-import { LiveRecords } from '../../mvcc/index.js';
-import { KEY_BUCKET } from './buckets.js';
-import { damageOfRecord, mainRevisionOf } from './key-records.js';
-import { SnapshotError } from './snapshot-error.js';
+import type { BoltCursor, BoltFile } from '../../bolt/index.ts';
+import { LiveRecords } from '../../mvcc/index.ts';
+import { KEY_BUCKET } from './buckets.ts';
+import { damageOfRecord, mainRevisionOf } from './key-records.ts';
+import { SnapshotError } from './snapshot-error.ts';
 
 /** Throws CorruptBoltError or SnapshotError. */
 export function liveRecordsOf(file: BoltFile): LiveRecords {

@@ -9,19 +9,19 @@ import {
   EMPTY_BYTES,
   encodeUtf8,
   Prng,
-} from '../../../base/stdx/index.js';
-import { User } from '../../../rpc/wire/index.js';
-import { BoltFile, bytesSource } from '../../bolt/index.js';
-import { Cluster, type Member } from '../../membership/index.js';
-import { type Backend, Store, TABLES } from '../../mvcc/index.js';
-import { LONG_USERS_KEY, Persisted, packRecords } from '../../state-machine/index.js';
-import { MemoryBackend } from '../../storage/index.js';
-import { hashOfFile } from './file-hash.js';
-import { compactionMark } from './key-records.js';
-import { SnapshotError } from './snapshot-error.js';
-import { copyRecords, importSnapshot, raiseRevision } from './snapshot-import.js';
-import { readSnapshotStatus } from './snapshot-status.js';
-import { SnapshotFileWriter } from './snapshot-writer.js';
+} from '../../../base/stdx/index.ts';
+import { User } from '../../../rpc/wire/index.ts';
+import { BoltFile, bytesSource } from '../../bolt/index.ts';
+import { Cluster, type Member } from '../../membership/index.ts';
+import { type Backend, Store, TABLES } from '../../mvcc/index.ts';
+import { LONG_USERS_KEY, Persisted, packRecords } from '../../state-machine/index.ts';
+import { MemoryBackend } from '../../storage/index.ts';
+import { hashOfFile } from './file-hash.ts';
+import { compactionMark } from './key-records.ts';
+import { SnapshotError } from './snapshot-error.ts';
+import { copyRecords, importSnapshot, raiseRevision } from './snapshot-import.ts';
+import { readSnapshotStatus } from './snapshot-status.ts';
+import { SnapshotFileWriter } from './snapshot-writer.ts';
 
 const IDENTITY = { clusterId: 7n, memberId: 0xffff_ffff_ffff_fff1n };
 const member = (id: bigint, name: string): Member => ({

@@ -11,12 +11,12 @@ import {
   encodeUtf8,
   equalBytes,
   MalformedError,
-} from '../../../base/stdx/index.js';
-import { EMPTY_CONF_STATE } from '../../../raft/index.js';
-import { type BoltCursor, type BoltFile, isBucket } from '../../bolt/index.js';
-import { Cluster, type Member } from '../../membership/index.js';
-import type { Backend, BackendTransaction, Table } from '../../mvcc/index.js';
-import { type Identity, KEY_NAME_BYTES_MAX, Persisted, packRecords } from '../../state-machine/index.js';
+} from '../../../base/stdx/index.ts';
+import { EMPTY_CONF_STATE } from '../../../raft/index.ts';
+import { type BoltCursor, type BoltFile, isBucket } from '../../bolt/index.ts';
+import { Cluster, type Member } from '../../membership/index.ts';
+import type { Backend, BackendTransaction, Table } from '../../mvcc/index.ts';
+import { type Identity, KEY_NAME_BYTES_MAX, Persisted, packRecords } from '../../state-machine/index.ts';
 import {
   COPIED_BUCKETS,
   type CopiedBucket,
@@ -24,12 +24,12 @@ import {
   FIRST_AUTH_REVISION,
   OTHER_BUCKETS,
   SCHEDULED_COMPACTION,
-} from './buckets.js';
-import { compactionMark, KeyRecords, mainRevisionOf } from './key-records.js';
-import { leaseFromFile, newLeaseFromFile } from './lease-records.js';
-import { IMPORT_BYTES, IMPORT_RECORDS } from './limits.js';
-import { liveRecordsOf } from './live-keys.js';
-import { SnapshotError } from './snapshot-error.js';
+} from './buckets.ts';
+import { compactionMark, KeyRecords, mainRevisionOf } from './key-records.ts';
+import { leaseFromFile, newLeaseFromFile } from './lease-records.ts';
+import { IMPORT_BYTES, IMPORT_RECORDS } from './limits.ts';
+import { liveRecordsOf } from './live-keys.ts';
+import { SnapshotError } from './snapshot-error.ts';
 
 export interface ImportOptions {
   readonly identity: Identity;

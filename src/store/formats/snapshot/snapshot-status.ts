@@ -1,11 +1,11 @@
 /** The figures of `snapshot status` for a file, computed as etcdutl does. */
 
-import { decodeUtf8, RunningCrc32c } from '../../../base/stdx/index.js';
-import { type BoltCursor, type BoltFile, isBucket } from '../../bolt/index.js';
-import { LiveRecords } from '../../mvcc/index.js';
-import { HASH_RECORDS_PER_STEP } from './limits.js';
-import { addRecord } from './live-keys.js';
-import { SnapshotError } from './snapshot-error.js';
+import { decodeUtf8, RunningCrc32c } from '../../../base/stdx/index.ts';
+import { type BoltCursor, type BoltFile, isBucket } from '../../bolt/index.ts';
+import { LiveRecords } from '../../mvcc/index.ts';
+import { HASH_RECORDS_PER_STEP } from './limits.ts';
+import { addRecord } from './live-keys.ts';
+import { SnapshotError } from './snapshot-error.ts';
 
 export interface SnapshotStatus {
   /** CRC-32C over each bucket's name and records. */

@@ -4,11 +4,11 @@
  * The constructor and both passes may be interrupted.
  */
 
-import { AssertionError, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { BoltLayout, BoltWriter, type PageSink } from '../../bolt/index.js';
-import { type BackendSnapshot, TABLES } from '../../mvcc/index.js';
-import { KEY_BUCKET } from './buckets.js';
-import { type BucketVisitor, ViewWalk } from './view-walk.js';
+import { AssertionError, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { BoltLayout, BoltWriter, type PageSink } from '../../bolt/index.ts';
+import { type BackendSnapshot, TABLES } from '../../mvcc/index.ts';
+import { KEY_BUCKET } from './buckets.ts';
+import { type BucketVisitor, ViewWalk } from './view-walk.ts';
 
 type View = Omit<BackendSnapshot, 'close'>;
 

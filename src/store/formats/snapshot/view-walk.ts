@@ -1,25 +1,25 @@
 /** Walks a view of a backend as etcd's buckets, in slices. The walk can be restarted. */
 
-import { compareBytes, copyOf, encodeUtf8 } from '../../../base/stdx/index.js';
-import { Cluster } from '../../membership/index.js';
-import { type BackendReader, TableScan } from '../../mvcc/index.js';
-import { Downgrade, nameOfRecord, Persisted, unpackRecords } from '../../state-machine/index.js';
+import { compareBytes, copyOf, encodeUtf8 } from '../../../base/stdx/index.ts';
+import { Cluster } from '../../membership/index.ts';
+import { type BackendReader, TableScan } from '../../mvcc/index.ts';
+import { Downgrade, nameOfRecord, Persisted, unpackRecords } from '../../state-machine/index.ts';
 import {
   COPIED_BUCKETS,
   type CopiedBucket,
   FINISHED_COMPACTION,
   FIRST_AUTH_REVISION,
   SCHEDULED_COMPACTION,
-} from './buckets.js';
-import { clusterVersionOf } from './cluster-version.js';
+} from './buckets.ts';
+import { clusterVersionOf } from './cluster-version.ts';
 import {
   clusterRecords,
   type EtcdRecord,
   memberRecords,
   metaRecords,
   removedMemberRecords,
-} from './etcd-records.js';
-import { leaseForFile } from './lease-records.js';
+} from './etcd-records.ts';
+import { leaseForFile } from './lease-records.ts';
 
 /** Takes every bucket and record in order. Views are valid during the call. */
 export interface BucketVisitor {

@@ -1,9 +1,9 @@
-import { ByteReader, crc32c, MalformedError } from '../../../base/stdx/index.js';
-import { keyFieldBytes } from '../records/key-value.js';
-import { putRevisionKey, TOMBSTONE_KEY_BYTES } from '../records/revision-key.js';
-import { addRestored } from '../restored-entry.js';
-import type { StoreState } from '../state.js';
-import { EntryFlag, IMAGE_VERSION, ORDER, UNKNOWN_VERSION } from './image-format.js';
+import { ByteReader, crc32c, MalformedError } from '../../../base/stdx/index.ts';
+import { keyFieldBytes } from '../records/key-value.ts';
+import { putRevisionKey, TOMBSTONE_KEY_BYTES } from '../records/revision-key.ts';
+import { addRestored } from '../restored-entry.ts';
+import type { StoreState } from '../state.ts';
+import { EntryFlag, IMAGE_VERSION, ORDER, UNKNOWN_VERSION } from './image-format.ts';
 
 /** The revisions of the backend's last scheduled and last finished compaction, or −1 for none. */
 export interface Compactions {

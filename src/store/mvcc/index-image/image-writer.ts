@@ -1,9 +1,9 @@
-import { assert, ByteWriter, crc32c } from '../../../base/stdx/index.js';
-import { NO_PAGE } from '../key-index/page-pool.js';
-import { keyFieldBytes } from '../records/key-value.js';
-import { LogRecord } from '../records/log-record.js';
-import type { StoreState } from '../state.js';
-import { EntryFlag, IMAGE_VERSION, ORDER } from './image-format.js';
+import { assert, ByteWriter, crc32c } from '../../../base/stdx/index.ts';
+import { NO_PAGE } from '../key-index/page-pool.ts';
+import { keyFieldBytes } from '../records/key-value.ts';
+import { LogRecord } from '../records/log-record.ts';
+import type { StoreState } from '../state.ts';
+import { EntryFlag, IMAGE_VERSION, ORDER } from './image-format.ts';
 
 /**
  * Writes an image of the currently committed records, in slices while the store changes. A compaction invalidates it.

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.js';
-import { copyOf, encodeUtf8, MalformedError, Prng } from '../../../base/stdx/index.js';
-import { Store } from '../store.js';
-import { isWorthwhile } from './index-images.js';
+import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.ts';
+import { copyOf, encodeUtf8, MalformedError, Prng } from '../../../base/stdx/index.ts';
+import { Store } from '../store.ts';
+import { isWorthwhile } from './index-images.ts';
 
 const NO_KEY = new Uint8Array(0);
 

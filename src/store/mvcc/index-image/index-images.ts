@@ -1,12 +1,12 @@
-import type { Compaction } from '../compaction.js';
+import type { Compaction } from '../compaction.ts';
 import {
   UNIMAGED_BYTES_MAX,
   UNIMAGED_BYTES_PER_ENTRY_MAX,
   UNIMAGED_RECORDS_MAX,
   UNIMAGED_SHARE_MAX,
-} from '../limits.js';
-import type { StoreState } from '../state.js';
-import { ImageWriter } from './image-writer.js';
+} from '../limits.ts';
+import type { StoreState } from '../state.ts';
+import { ImageWriter } from './image-writer.ts';
 
 /** Decides when an image is worthwhile, and starts writing it. */
 export class IndexImages {

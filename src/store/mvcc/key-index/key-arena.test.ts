@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import { KeyArena } from './key-arena.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { KeyArena } from './key-arena.ts';
 
 const MIB = 1 << 20;
 

@@ -15,7 +15,7 @@ import {
   EMPTY_BYTES,
   putUint32LE,
   readUint32LE,
-} from '../../../base/stdx/index.js';
+} from '../../../base/stdx/index.ts';
 
 const UNIT_BYTES_LOG2 = 2;
 const SEGMENT_UNITS_LOG2 = 16;

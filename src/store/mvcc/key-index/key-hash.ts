@@ -5,9 +5,9 @@
  * Doubling a single table of millions of keys would stall the store. Each shard doubles separately, and its pairs carry
  * the hash, so doubling reads no key. The top byte of the hash selects the shard and the low bits select the slot.
  */
-import { assert, noteActivity } from '../../../base/stdx/index.js';
-import type { KeyArena } from './key-arena.js';
-import type { KeyTable } from './key-table.js';
+import { assert, noteActivity } from '../../../base/stdx/index.ts';
+import type { KeyArena } from './key-arena.ts';
+import type { KeyTable } from './key-table.ts';
 
 const SHARDS = 256;
 const SHARD_SLOTS_MIN = 16;

@@ -2,11 +2,11 @@
  * Indexes every key of any readable revision. It keeps the key bytes in an arena, a record per key, a hash for single
  * keys and a tree for intervals. All are typed arrays, so millions of keys cost the garbage collector nothing.
  */
-import { type ByteWriter, compareSlices, copyOf } from '../../../base/stdx/index.js';
-import { KeyArena } from './key-arena.js';
-import { KeyHash } from './key-hash.js';
-import { KeyTable } from './key-table.js';
-import { OrderedIndex } from './ordered-index.js';
+import { type ByteWriter, compareSlices, copyOf } from '../../../base/stdx/index.ts';
+import { KeyArena } from './key-arena.ts';
+import { KeyHash } from './key-hash.ts';
+import { KeyTable } from './key-table.ts';
+import { OrderedIndex } from './ordered-index.ts';
 
 export class KeyIndex {
   readonly arena = new KeyArena();

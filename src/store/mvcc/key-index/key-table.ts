@@ -12,8 +12,8 @@
  * | 12, 13 | slab and offset of the newest KeyValue; slab 0: never in the ring |
  * | 14, 15 | lease, low and high word |
  */
-import { allocateBytes, assert } from '../../../base/stdx/index.js';
-import { KEY_IDS_MAX } from '../limits.js';
+import { allocateBytes, assert } from '../../../base/stdx/index.ts';
+import { KEY_IDS_MAX } from '../limits.ts';
 
 const PAGE_RECORDS_LOG2 = 12;
 const PAGE_RECORDS = 1 << PAGE_RECORDS_LOG2;

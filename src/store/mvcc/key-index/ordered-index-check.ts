@@ -1,7 +1,7 @@
-import { assert, compareSlices } from '../../../base/stdx/index.js';
-import type { KeyArena } from './key-arena.js';
-import type { KeyTable } from './key-table.js';
-import { ENTRIES, LIVE, NEXT, NO_PAGE, type PagePool, PREVIOUS, SEPARATORS } from './page-pool.js';
+import { assert, compareSlices } from '../../../base/stdx/index.ts';
+import type { KeyArena } from './key-arena.ts';
+import type { KeyTable } from './key-table.ts';
+import { ENTRIES, LIVE, NEXT, NO_PAGE, type PagePool, PREVIOUS, SEPARATORS } from './page-pool.ts';
 
 /** Throws unless the invariants of the ordered index hold below `root`; returns the number of keys. */
 export function checkTree(

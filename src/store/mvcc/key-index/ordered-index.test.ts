@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareBytes, Prng } from '../../../base/stdx/index.js';
-import { sortIdsByKey } from '../range/sort-ids.js';
-import { KeyIndex } from './key-index.js';
-import { NO_PAGE } from './page-pool.js';
+import { compareBytes, Prng } from '../../../base/stdx/index.ts';
+import { sortIdsByKey } from '../range/sort-ids.ts';
+import { KeyIndex } from './key-index.ts';
+import { NO_PAGE } from './page-pool.ts';
 
 /** A key index beside a sorted array of the same keys. */
 class Pair {

@@ -8,11 +8,11 @@
  * the first id of that child's leftmost leaf, so a removed key never remains as a separator. Pages are freed when they
  * are empty and are never merged, because keys tend to come back.
  */
-import { assert } from '../../../base/stdx/index.js';
-import type { KeyArena } from './key-arena.js';
-import type { KeyTable } from './key-table.js';
-import { checkTree } from './ordered-index-check.js';
-import { PageHeads } from './page-heads.js';
+import { assert } from '../../../base/stdx/index.ts';
+import type { KeyArena } from './key-arena.ts';
+import type { KeyTable } from './key-table.ts';
+import { checkTree } from './ordered-index-check.ts';
+import { PageHeads } from './page-heads.ts';
 import {
   CHILDREN_MAX,
   ENTRIES,
@@ -23,7 +23,7 @@ import {
   PagePool,
   PREVIOUS,
   SEPARATORS,
-} from './page-pool.js';
+} from './page-pool.ts';
 
 /** Bulk-loaded leaves keep some slots free, or the first inserts would split every page. */
 const LEAF_BULK_ENTRIES = LEAF_MAX - 12;

@@ -7,9 +7,9 @@
  * length. Missing bytes count as zero, which preserves the order and leaves ties to the full comparison. Removing a key
  * does not change the prefix length, which stays valid although it may no longer be the longest.
  */
-import { compareSlices, readUint32BE } from '../../../base/stdx/index.js';
-import type { KeyArena } from './key-arena.js';
-import type { KeyTable } from './key-table.js';
+import { compareSlices, readUint32BE } from '../../../base/stdx/index.ts';
+import type { KeyArena } from './key-arena.ts';
+import type { KeyTable } from './key-table.ts';
 
 const HEAD_BYTES = 4;
 

@@ -1,4 +1,4 @@
-import { compareBytes, compareSlices, copyOf, EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { compareBytes, compareSlices, copyOf, EMPTY_BYTES } from '../../../base/stdx/index.ts';
 
 /** The records taken from the heap between two yields. */
 const SLICE_RECORDS = 1024;

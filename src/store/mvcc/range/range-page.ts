@@ -1,4 +1,4 @@
-import { ByteWriter } from '../../../base/stdx/index.js';
+import { ByteWriter } from '../../../base/stdx/index.ts';
 
 /**
  * The limits and the result of one step of a range read. The next step begins at {@link nextKey}, at the same revision.

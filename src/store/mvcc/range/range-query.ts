@@ -1,5 +1,5 @@
-import { copyOf, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import type { KeyValueFields } from '../records/key-value.js';
+import { copyOf, EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import type { KeyValueFields } from '../records/key-value.ts';
 
 /** The values of `etcdserverpb.RangeRequest.SortOrder`. */
 export const SORT_NONE = 0;

@@ -10,9 +10,9 @@ import {
   copyBytes,
   EMPTY_BYTES,
   type PieceWriter,
-} from '../../../base/stdx/index.js';
-import { LENT_BYTES_MIN, REPEATED_RING_SHARE } from '../limits.js';
-import type { Loads } from '../loads.js';
+} from '../../../base/stdx/index.ts';
+import { LENT_BYTES_MIN, REPEATED_RING_SHARE } from '../limits.ts';
+import type { Loads } from '../loads.ts';
 import {
   appendKeyOnly,
   FRAME_TAG,
@@ -21,10 +21,10 @@ import {
   KeyValueFields,
   putFrame,
   type Span,
-} from '../records/key-value.js';
-import type { StoreState } from '../state.js';
-import type { RangeQuery } from './range-query.js';
-import { RepeatedReads } from './repeated-reads.js';
+} from '../records/key-value.ts';
+import type { StoreState } from '../state.ts';
+import type { RangeQuery } from './range-query.ts';
+import { RepeatedReads } from './repeated-reads.ts';
 
 /** The read revision that selects the newest state. Every revision is below it. */
 export const NEWEST = Number.POSITIVE_INFINITY;

@@ -4,12 +4,12 @@
  * happen, and the range sees the transaction's writes.
  */
 
-import { attempt, ByteWriter, type Loading, type PieceWriter } from '../../../base/stdx/index.js';
-import { Loads } from '../loads.js';
-import type { RangeReader } from './range.js';
-import type { RangePage } from './range-page.js';
-import { needsSelection, type RangeQuery } from './range-query.js';
-import type { SortedRange } from './sorted-range.js';
+import { attempt, ByteWriter, type Loading, type PieceWriter } from '../../../base/stdx/index.ts';
+import { Loads } from '../loads.ts';
+import type { RangeReader } from './range.ts';
+import type { RangePage } from './range-page.ts';
+import { needsSelection, type RangeQuery } from './range-query.ts';
+import type { SortedRange } from './sorted-range.ts';
 
 /** The store's current parts. */
 export interface RangedParts {

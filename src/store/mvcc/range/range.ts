@@ -3,16 +3,16 @@
  * Only filters and sorts collect their records first ({@link SortedRange}).
  */
 
-import type { ByteWriter, PieceWriter } from '../../../base/stdx/index.js';
-import { Interval } from '../interval.js';
-import { NO_PAGE } from '../key-index/page-pool.js';
-import type { Loads } from '../loads.js';
-import type { StoreState } from '../state.js';
-import { RangePage } from './range-page.js';
-import { hasFilter, needsSelection, passesFilter, type RangeQuery } from './range-query.js';
-import { NEWEST, NO_RECORD, RangeRecords } from './range-records.js';
-import { RestCounts } from './rest-counts.js';
-import { SortedRange } from './sorted-range.js';
+import type { ByteWriter, PieceWriter } from '../../../base/stdx/index.ts';
+import { Interval } from '../interval.ts';
+import { NO_PAGE } from '../key-index/page-pool.ts';
+import type { Loads } from '../loads.ts';
+import type { StoreState } from '../state.ts';
+import { RangePage } from './range-page.ts';
+import { hasFilter, needsSelection, passesFilter, type RangeQuery } from './range-query.ts';
+import { NEWEST, NO_RECORD, RangeRecords } from './range-records.ts';
+import { RestCounts } from './rest-counts.ts';
+import { SortedRange } from './sorted-range.ts';
 
 export class RangeReader {
   readonly restCounts = new RestCounts();

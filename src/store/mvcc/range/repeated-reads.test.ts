@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.js';
+import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.ts';
 import {
   ByteWriter,
   encodeUtf8,
@@ -8,11 +8,11 @@ import {
   type MemoryPiece,
   PieceWriter,
   Prng,
-} from '../../../base/stdx/index.js';
-import { LENT_BYTES_MIN, SLAB_BYTES } from '../limits.js';
-import { Store } from '../store.js';
-import { RangePage } from './range-page.js';
-import { RangeQuery } from './range-query.js';
+} from '../../../base/stdx/index.ts';
+import { LENT_BYTES_MIN, SLAB_BYTES } from '../limits.ts';
+import { Store } from '../store.ts';
+import { RangePage } from './range-page.ts';
+import { RangeQuery } from './range-query.ts';
 
 const RING_BYTES = 4 * SLAB_BYTES;
 const VALUE_BYTES = 1000;

@@ -3,7 +3,7 @@
  * the ring. A scan of the whole store, which would evict everything else, is not detected because it returns to a
  * record only after all others.
  */
-import { REMEMBERED_READS } from '../limits.js';
+import { REMEMBERED_READS } from '../limits.ts';
 
 export class RepeatedReads {
   /**

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.js';
-import { ByteWriter, encodeUtf8, Prng } from '../../../base/stdx/index.js';
-import { Store } from '../store.js';
-import { RangePage } from './range-page.js';
-import { RangeQuery } from './range-query.js';
+import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.ts';
+import { ByteWriter, encodeUtf8, Prng } from '../../../base/stdx/index.ts';
+import { Store } from '../store.ts';
+import { RangePage } from './range-page.ts';
+import { RangeQuery } from './range-query.ts';
 
 const KEYS = 6000;
 const nameOf = (i: number): string => `k${String(i).padStart(4, '0')}`;

@@ -2,8 +2,8 @@
  * Remembers how many keys follow a page that was read at a past revision. Each response counts the whole rest of its range, and only
  * at the newest revision can that skip whole leaves, so a list in pages would take quadratic time. The keys of a past revision never change.
  */
-import { decodeLatin1, decodeLatin1Range } from '../../../base/stdx/index.js';
-import type { RangeQuery } from './range-query.js';
+import { decodeLatin1, decodeLatin1Range } from '../../../base/stdx/index.ts';
+import type { RangeQuery } from './range-query.ts';
 
 /** The lists that can be in progress at once, and the longest key and range end of one. */
 const LISTS_MAX = 128;

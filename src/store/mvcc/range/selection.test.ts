@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareBytes, Prng } from '../../../base/stdx/index.js';
-import { BestRecords } from './best-records.js';
-import { Selection } from './selection.js';
+import { compareBytes, Prng } from '../../../base/stdx/index.ts';
+import { BestRecords } from './best-records.ts';
+import { Selection } from './selection.ts';
 
 function sorted(selection: Selection | BestRecords, length = selection.count): number[] {
   for (const _ of selection.sort());

@@ -1,4 +1,4 @@
-import { compareSlices, mergeSorted, PieceWriter } from '../../../base/stdx/index.js';
+import { compareSlices, mergeSorted, PieceWriter } from '../../../base/stdx/index.ts';
 
 const CHUNK_BITS = 14;
 const CHUNK_MASK = 2 ** CHUNK_BITS - 1;

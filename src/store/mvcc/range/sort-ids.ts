@@ -1,4 +1,4 @@
-import type { KeyIndex } from '../key-index/key-index.js';
+import type { KeyIndex } from '../key-index/key-index.ts';
 
 /** So many bytes of a key fit a double exactly, also with a 257th value for a missing byte. */
 const HEAD_BYTES = 6;

@@ -7,14 +7,14 @@
  * order are, so a sort target without an order sorts only those.
  */
 
-import { ByteWriter, type PieceWriter } from '../../../base/stdx/index.js';
-import { Interval } from '../interval.js';
-import type { KeyIndex } from '../key-index/key-index.js';
-import { NO_PAGE } from '../key-index/page-pool.js';
-import type { Loads } from '../loads.js';
-import type { KeyValueFields } from '../records/key-value.js';
-import { BestRecords } from './best-records.js';
-import type { RangePage } from './range-page.js';
+import { ByteWriter, type PieceWriter } from '../../../base/stdx/index.ts';
+import { Interval } from '../interval.ts';
+import type { KeyIndex } from '../key-index/key-index.ts';
+import { NO_PAGE } from '../key-index/page-pool.ts';
+import type { Loads } from '../loads.ts';
+import type { KeyValueFields } from '../records/key-value.ts';
+import { BestRecords } from './best-records.ts';
+import type { RangePage } from './range-page.ts';
 import {
   hasFilter,
   passesFilter,
@@ -26,9 +26,9 @@ import {
   SORT_BY_VERSION,
   SORT_DESCEND,
   SORT_NONE,
-} from './range-query.js';
-import { NO_RECORD, type RangeRecords } from './range-records.js';
-import { Selection } from './selection.js';
+} from './range-query.ts';
+import { NO_RECORD, type RangeRecords } from './range-records.ts';
+import { Selection } from './selection.ts';
 
 /** Fetching a record that is not adjacent to the previous one costs as much as visiting this many keys. */
 const FETCH_VISITS = 4;

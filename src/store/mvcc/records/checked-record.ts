@@ -1,8 +1,8 @@
 /** Reads a record of the table `key` that comes from a database or a file, and checks that a store can have written it. */
-import { ByteReader, MalformedError } from '../../../base/stdx/index.js';
-import { REVISION_MAX } from '../limits.js';
-import { KeyValueFields } from './key-value.js';
-import { isRevisionKey, isTombstoneKey, mainOfRevisionKey, subOfRevisionKey } from './revision-key.js';
+import { ByteReader, MalformedError } from '../../../base/stdx/index.ts';
+import { REVISION_MAX } from '../limits.ts';
+import { KeyValueFields } from './key-value.ts';
+import { isRevisionKey, isTombstoneKey, mainOfRevisionKey, subOfRevisionKey } from './revision-key.ts';
 
 /** No transaction has more changes than this. */
 const SUB_REVISION_MAX = 2 ** 31 - 1;

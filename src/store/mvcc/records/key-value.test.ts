@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteReader, ByteWriter, Prng } from '../../../base/stdx/index.js';
+import { ByteReader, ByteWriter, Prng } from '../../../base/stdx/index.ts';
 import {
   appendKeyOnly,
   frameBytes,
@@ -10,7 +10,7 @@ import {
   leaseOf,
   writeKeyValue,
   writeTombstone,
-} from './key-value.js';
+} from './key-value.ts';
 
 const EDGES = [1, 127, 128, 16383, 16384, 2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 48 - 1];
 const LEASES = [

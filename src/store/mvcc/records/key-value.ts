@@ -7,7 +7,7 @@
  * the frame is then written backwards from its start. Lengths therefore need not be known in advance, and the frame's
  * start follows from the message's length.
  */
-import { type ByteReader, type ByteWriter, copyBytes, varintLength } from '../../../base/stdx/index.js';
+import { type ByteReader, type ByteWriter, copyBytes, varintLength } from '../../../base/stdx/index.ts';
 
 /** Tag of field 2, length-delimited. */
 export const FRAME_TAG = 0x12;

@@ -7,7 +7,7 @@
  * Once none of a chunk's records is in the ring, its entries become narrow, with 4 words: 0 key id and flag, 1 the distance
  * to the key's previous entry (0 for none), 2 the flag, main less the chunk's first, and sub, 3 length of the KeyValue.
  */
-import { assert, noteActivity } from '../../../base/stdx/index.js';
+import { assert, noteActivity } from '../../../base/stdx/index.ts';
 
 const CHUNK_ENTRIES_LOG2 = 11;
 export const CHUNK_ENTRIES = 1 << CHUNK_ENTRIES_LOG2;

@@ -1,7 +1,7 @@
-import { assert, varintLength } from '../../../base/stdx/index.js';
-import type { CommittedRevision, RevisionRecord } from '../commit-listener.js';
-import type { StoreState } from '../state.js';
-import { framedBytesMax, type Span, writeTombstone } from './key-value.js';
+import { assert, varintLength } from '../../../base/stdx/index.ts';
+import type { CommittedRevision, RevisionRecord } from '../commit-listener.ts';
+import type { StoreState } from '../state.ts';
+import { framedBytesMax, type Span, writeTombstone } from './key-value.ts';
 
 /**
  * The record that scans and commits pass to visitors. Backend bytes are copied, so that a visitor may read the store.

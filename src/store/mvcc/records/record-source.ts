@@ -1,8 +1,8 @@
-import { ByteReader } from '../../../base/stdx/index.js';
-import type { Backend } from '../backend.js';
-import { committedRecord } from '../corrupt-store.js';
-import { putRevisionKey, REVISION_KEY_BYTES } from './revision-key.js';
-import type { SlabRing } from './slab-ring.js';
+import { ByteReader } from '../../../base/stdx/index.ts';
+import type { Backend } from '../backend.ts';
+import { committedRecord } from '../corrupt-store.ts';
+import { putRevisionKey, REVISION_KEY_BYTES } from './revision-key.ts';
+import type { SlabRing } from './slab-ring.ts';
 
 /** Fetches the encoded KeyValue of a put from where it is: the ring, or the backend. The result fields are reused. */
 export class RecordSource {

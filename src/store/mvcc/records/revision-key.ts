@@ -1,7 +1,7 @@
 /**
  * The keys of the `key` table, as in etcd: main revision, `_` and sub revision, big-endian, plus `t` for a tombstone.
  */
-import { putUint32BE, readUint32BE } from '../../../base/stdx/index.js';
+import { putUint32BE, readUint32BE } from '../../../base/stdx/index.ts';
 
 export const REVISION_KEY_BYTES = 17;
 export const TOMBSTONE_KEY_BYTES = 18;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import { REVISION_MAX } from '../limits.js';
-import { RevisionLog } from './revision-log.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { REVISION_MAX } from '../limits.ts';
+import { RevisionLog } from './revision-log.ts';
 
 interface Entry {
   readonly seq: number;

@@ -10,8 +10,8 @@
  * dropped and then purges one chunk at a time. The remaining entries are packed, and the chunk keeps a sorted list of
  * their slots. A chain ends at a purged entry. `log-chunk.ts` has the layout of the entries.
  */
-import { assert, partitionPoint } from '../../../base/stdx/index.js';
-import { REVISION_MAX } from '../limits.js';
+import { assert, partitionPoint } from '../../../base/stdx/index.ts';
+import { REVISION_MAX } from '../limits.ts';
 import {
   CHUNK_ENTRIES,
   DELETED,
@@ -22,7 +22,7 @@ import {
   putRevisions,
   SUB_MASK,
   WIDE_WORDS_LOG2,
-} from './log-chunk.js';
+} from './log-chunk.ts';
 
 export class RevisionLog {
   /** The chunks that have entries or can still get some. One old key must not keep a place for every later chunk. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RING_BYTES_MIN, SLAB_BYTES } from '../limits.js';
-import { SlabRing } from './slab-ring.js';
+import { RING_BYTES_MIN, SLAB_BYTES } from '../limits.ts';
+import { SlabRing } from './slab-ring.ts';
 
 /** Fills the ring with records of half a slab; each gets its number as sequence number. */
 function fill(ring: SlabRing, from: number, to: number): void {

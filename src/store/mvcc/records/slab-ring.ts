@@ -10,8 +10,8 @@
  * The ring is small unless reads gain from it. It grows when a range misses a record that a ring of the full size would
  * still hold, and shrinks as records are added, by their size and by the time that has passed.
  */
-import { allocateBytes, assert, giveBlockBack, takeLargeBlock } from '../../../base/stdx/index.js';
-import type { BackendDisk } from '../backend.js';
+import { allocateBytes, assert, giveBlockBack, takeLargeBlock } from '../../../base/stdx/index.ts';
+import type { BackendDisk } from '../backend.ts';
 import {
   RING_BYTES_MIN,
   RING_GROWTH_PER_MISSED_BYTE,
@@ -20,7 +20,7 @@ import {
   RING_LOSS_PER_ADDED_BYTE,
   SLAB_BYTES,
   SPARE_SLABS_MAX,
-} from '../limits.js';
+} from '../limits.ts';
 
 export class SlabRing {
   /** The size limit of the ring. Only uncommitted records may exceed it. */

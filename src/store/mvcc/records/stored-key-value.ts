@@ -1,7 +1,7 @@
-import { assert, varintLength } from '../../../base/stdx/index.js';
-import type { StoreState } from '../state.js';
-import { KeyValueFields, leaseOf } from './key-value.js';
-import type { KeyValueCursor } from './key-value-cursor.js';
+import { assert, varintLength } from '../../../base/stdx/index.ts';
+import type { StoreState } from '../state.ts';
+import { KeyValueFields, leaseOf } from './key-value.ts';
+import type { KeyValueCursor } from './key-value-cursor.ts';
 
 /**
  * The store's single cursor. For a key's newest KeyValue, the numbers come from the index and the bytes are fetched

@@ -1,9 +1,9 @@
 /** The memory of the index and the log, through a store's life. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.js';
-import { decodeLatin1, EMPTY_BYTES, encodeUtf8 } from '../../../base/stdx/index.js';
-import { Store } from '../store.js';
+import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.ts';
+import { decodeLatin1, EMPTY_BYTES, encodeUtf8 } from '../../../base/stdx/index.ts';
+import { Store } from '../store.ts';
 
 const MIB = 2 ** 20;
 const ALL = Uint8Array.of(0);

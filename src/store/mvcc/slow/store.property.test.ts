@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.js';
+import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.ts';
 import {
   bytesOf,
   type NaiveChange,
   type NaiveQuery,
   NaiveStore,
-} from '../../../../tests/support/fixtures/mvcc/naive-store.js';
-import { ByteReader, ByteWriter, joinPieces, PieceWriter, Prng } from '../../../base/stdx/index.js';
-import type { CommitListener, CommittedRevision, RevisionRecord } from '../commit-listener.js';
-import type { HashKvRun } from '../hash-kv.js';
-import { RangePage } from '../range/range-page.js';
-import { RangeQuery, type SortOrder, type SortTarget } from '../range/range-query.js';
-import { KeyValueFields, leaseOf } from '../records/key-value.js';
-import type { KeyValueCursor } from '../records/key-value-cursor.js';
-import { Store } from '../store.js';
+} from '../../../../tests/support/fixtures/mvcc/naive-store.ts';
+import { ByteReader, ByteWriter, joinPieces, PieceWriter, Prng } from '../../../base/stdx/index.ts';
+import type { CommitListener, CommittedRevision, RevisionRecord } from '../commit-listener.ts';
+import type { HashKvRun } from '../hash-kv.ts';
+import { RangePage } from '../range/range-page.ts';
+import { RangeQuery, type SortOrder, type SortTarget } from '../range/range-query.ts';
+import { KeyValueFields, leaseOf } from '../records/key-value.ts';
+import type { KeyValueCursor } from '../records/key-value-cursor.ts';
+import { Store } from '../store.ts';
 
 const RUNS = Number(process.env['MVCC_RUNS'] ?? 15);
 const STEPS = Number(process.env['MVCC_STEPS'] ?? 400);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Fixture } from '../../../../tests/support/fixtures/mvcc/watch-fixture.js';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import { SCAN_RECORDS_PER_BATCH_MAX, SCAN_RECORDS_PER_STEP_MAX } from './limits.js';
+import { Fixture } from '../../../../tests/support/fixtures/mvcc/watch-fixture.ts';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import { SCAN_RECORDS_PER_BATCH_MAX, SCAN_RECORDS_PER_STEP_MAX } from './limits.ts';
 
 const [BUSY, QUIET, NEW] = ['busy', 'quiet', 'new'].map(encodeUtf8) as [Uint8Array, Uint8Array, Uint8Array];
 const REVISIONS = 12 * SCAN_RECORDS_PER_BATCH_MAX;

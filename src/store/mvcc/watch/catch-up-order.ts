@@ -9,8 +9,8 @@
  * - Of those that the sweep has passed, one is served that has waited longest. A client that reads slowly drops out of every
  *   sweep, and would otherwise get one response from each.
  */
-import { SWEEP_DISTANCE_FACTOR } from './limits.js';
-import type { Watcher } from './watcher.js';
+import { SWEEP_DISTANCE_FACTOR } from './limits.ts';
+import type { Watcher } from './watcher.ts';
 
 export class Lanes {
   #turn = 0;

@@ -11,16 +11,16 @@
  * A watcher whose previous values are not cached leaves until they are. A batch that is read from the history waits for its
  * records, and is given up if the disk hangs.
  */
-import { assert, type Loading } from '../../../base/stdx/index.js';
-import type { RevisionRecord } from '../commit-listener.js';
-import { SKIPPED_RECORD_WEIGHT } from '../limits.js';
-import type { ScanPlace } from '../scan-log.js';
-import { Lanes } from './catch-up-order.js';
-import { Delivery } from './delivery.js';
-import type { EventLog } from './event-log.js';
-import { EVENT_DELETE, EVENT_PUT, EventSegment } from './event-segment.js';
-import { isFarBehind } from './far-behind.js';
-import type { WatchHistory } from './history.js';
+import { assert, type Loading } from '../../../base/stdx/index.ts';
+import type { RevisionRecord } from '../commit-listener.ts';
+import { SKIPPED_RECORD_WEIGHT } from '../limits.ts';
+import type { ScanPlace } from '../scan-log.ts';
+import { Lanes } from './catch-up-order.ts';
+import { Delivery } from './delivery.ts';
+import type { EventLog } from './event-log.ts';
+import { EVENT_DELETE, EVENT_PUT, EventSegment } from './event-segment.ts';
+import { isFarBehind } from './far-behind.ts';
+import type { WatchHistory } from './history.ts';
 import {
   ASSIGNMENTS_PER_STEP_MAX,
   DELIVERIES_PER_STEP_MAX,
@@ -38,14 +38,14 @@ import {
   SCAN_RECORDS_PER_STEP_MAX,
   SEGMENT_BYTES,
   SEGMENT_SLACK_BYTES,
-} from './limits.js';
-import { LongDelivery } from './long-delivery.js';
-import { Matches } from './matches.js';
-import type { PreviousValues } from './previous-values.js';
-import type { Watcher, WatchReader } from './watcher.js';
-import { WatcherState } from './watcher.js';
-import { WatcherIndex } from './watcher-index.js';
-import { WatcherScan } from './watcher-scan.js';
+} from './limits.ts';
+import { LongDelivery } from './long-delivery.ts';
+import { Matches } from './matches.ts';
+import type { PreviousValues } from './previous-values.ts';
+import type { Watcher, WatchReader } from './watcher.ts';
+import { WatcherState } from './watcher.ts';
+import { WatcherIndex } from './watcher-index.ts';
+import { WatcherScan } from './watcher-scan.ts';
 
 /** Receives the watchers that leave the catch-up, after they are removed from all its lists. */
 export interface CatchUpExits {

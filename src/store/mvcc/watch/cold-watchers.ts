@@ -1,5 +1,5 @@
 /** The watchers that wait for loads from the disk. A load may never end, so it must not keep those that have left. */
-import type { Watcher } from './watcher.js';
+import type { Watcher } from './watcher.ts';
 
 export class ColdWatchers {
   readonly #byLoad = new Map<Promise<void>, Set<Watcher>>();

@@ -1,15 +1,15 @@
 /** Sends a lagging watcher its share of a batch, unless that is long enough for `long-delivery.ts`. */
-import type { Loading } from '../../../base/stdx/index.js';
-import { EventPieces } from './event-pieces.js';
-import type { EventSegment } from './event-segment.js';
+import type { Loading } from '../../../base/stdx/index.ts';
+import { EventPieces } from './event-pieces.ts';
+import type { EventSegment } from './event-segment.ts';
 import {
   BYTES_AT_ONCE_MAX,
   RESPONSE_BYTES_MIN,
   RESPONSE_BYTES_TARGET,
   RESPONSE_ENVELOPE_BYTES,
-} from './limits.js';
-import type { PreviousValues } from './previous-values.js';
-import { type Watcher, WatcherState, type WatchReader } from './watcher.js';
+} from './limits.ts';
+import type { PreviousValues } from './previous-values.ts';
+import { type Watcher, WatcherState, type WatchReader } from './watcher.ts';
 
 /** The fields describe the last call of {@link Delivery.send}. */
 export class Delivery {

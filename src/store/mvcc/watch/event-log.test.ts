@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.js';
-import { Store } from '../store.js';
-import { EventLog } from './event-log.js';
-import { SEGMENT_BYTES } from './limits.js';
+import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.ts';
+import { Store } from '../store.ts';
+import { EventLog } from './event-log.ts';
+import { SEGMENT_BYTES } from './limits.ts';
 
 test('a dropped segment does not refer to the later ones', () => {
   const store = new Store(new MapBackend());

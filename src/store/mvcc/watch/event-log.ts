@@ -3,10 +3,10 @@
  * segments. The oldest segments are dropped when the log exceeds `bytesMax`, except those that `keepFrom` marks as
  * undelivered. A reader may finish a dropped segment, which is garbage-collected afterwards.
  */
-import { assert } from '../../../base/stdx/index.js';
-import type { CommittedRevision } from '../commit-listener.js';
-import { EventSegment } from './event-segment.js';
-import { RESPONSE_ENVELOPE_BYTES, SEGMENT_BYTES, SEGMENT_SLACK_BYTES } from './limits.js';
+import { assert } from '../../../base/stdx/index.ts';
+import type { CommittedRevision } from '../commit-listener.ts';
+import { EventSegment } from './event-segment.ts';
+import { RESPONSE_ENVELOPE_BYTES, SEGMENT_BYTES, SEGMENT_SLACK_BYTES } from './limits.ts';
 
 export class EventLog {
   #head: EventSegment | undefined;

@@ -2,7 +2,7 @@
  * The events of one response as references to where their bytes lie. Filled by the store for one delivery, read by
  * the receiver during the call, then reused.
  */
-import type { ByteWriter, PieceWriter } from '../../../base/stdx/index.js';
+import type { ByteWriter, PieceWriter } from '../../../base/stdx/index.ts';
 
 /**
  * Adjacent events are passed by reference only from this total size, because a reference keeps its whole buffer alive.

@@ -3,9 +3,9 @@
  * `mvccpb.Event` with its type (omitted for a put) and its KeyValue. All watchers that want an event without the
  * previous value get these very bytes; events that follow one another can be copied as one piece.
  */
-import type { ByteWriter } from '../../../base/stdx/index.js';
-import { allocateBytes, copyBytes, varintLength } from '../../../base/stdx/index.js';
-import type { RevisionRecord } from '../commit-listener.js';
+import type { ByteWriter } from '../../../base/stdx/index.ts';
+import { allocateBytes, copyBytes, varintLength } from '../../../base/stdx/index.ts';
+import type { RevisionRecord } from '../commit-listener.ts';
 
 /** `WatchResponse.events`, length-delimited. */
 const TAG_EVENT = 0x5a;

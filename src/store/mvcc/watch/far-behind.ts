@@ -1,5 +1,5 @@
-import { SEPARATE_RESPONSES_MAX } from './limits.js';
-import type { Watcher } from './watcher.js';
+import { SEPARATE_RESPONSES_MAX } from './limits.ts';
+import type { Watcher } from './watcher.ts';
 
 /**
  * True if a cohort of such watchers lacks too many responses to get one for each revision. The watcher's pending events, which

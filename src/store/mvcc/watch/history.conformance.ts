@@ -4,10 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteWriter, compareBytes, encodeUtf8, equalBytes, Prng } from '../../../base/stdx/index.js';
-import type { CommitListener, RevisionRecord } from '../commit-listener.js';
-import type { KeyValueCursor } from '../records/key-value-cursor.js';
-import type { WatchHistory } from './history.js';
+import { ByteWriter, compareBytes, encodeUtf8, equalBytes, Prng } from '../../../base/stdx/index.ts';
+import type { CommitListener, RevisionRecord } from '../commit-listener.ts';
+import type { KeyValueCursor } from '../records/key-value-cursor.ts';
+import type { WatchHistory } from './history.ts';
 
 export type Change =
   | { readonly kind: 'put'; readonly key: Uint8Array; readonly value: Uint8Array }

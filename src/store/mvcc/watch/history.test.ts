@@ -1,7 +1,7 @@
-import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.js';
-import { EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { Store } from '../store.js';
-import { historyConformance, NaiveHistory } from './history.conformance.js';
+import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.ts';
+import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
+import { Store } from '../store.ts';
+import { historyConformance, NaiveHistory } from './history.conformance.ts';
 
 historyConformance('naive history', () => {
   const history = new NaiveHistory();

@@ -1,7 +1,7 @@
 /**
  * The multi-version store as watchers see it: its revision, its past, a key's value before a change, and its commits.
  */
-import type { Store } from '../store.js';
+import type { Store } from '../store.ts';
 
 export type WatchHistory = Pick<
   Store,

@@ -3,10 +3,10 @@
  * and end, where each node also stores the greatest end in its subtree (Cormen et al., interval trees). A query visits
  * the matching nodes and O(log n) others. Equal intervals share a node.
  */
-import { assert, compareBytes, compareSlices, Prng } from '../../../base/stdx/index.js';
-import type { Matches } from './matches.js';
-import type { Watcher } from './watcher.js';
-import { WatcherList } from './watcher-list.js';
+import { assert, compareBytes, compareSlices, Prng } from '../../../base/stdx/index.ts';
+import type { Matches } from './matches.ts';
+import type { Watcher } from './watcher.ts';
+import { WatcherList } from './watcher-list.ts';
 
 /** The excluded end of an interval; null is beyond all keys. */
 type End = Uint8Array | null;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.js';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import { Store } from '../store.js';
-import { EVENT_DELETE, EVENT_PUT } from './event-segment.js';
-import { WatchableStore } from './watchable-store.js';
+import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.ts';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import { Store } from '../store.ts';
+import { EVENT_DELETE, EVENT_PUT } from './event-segment.ts';
+import { WatchableStore } from './watchable-store.ts';
 
 const KEYS = 10_000;
 const ALL = new Uint8Array(1);

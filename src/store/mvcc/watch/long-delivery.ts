@@ -11,18 +11,18 @@ import {
   type Piece,
   type PieceFile,
   PieceWriter,
-} from '../../../base/stdx/index.js';
-import { EventPieces } from './event-pieces.js';
-import type { EventSegment } from './event-segment.js';
+} from '../../../base/stdx/index.ts';
+import { EventPieces } from './event-pieces.ts';
+import type { EventSegment } from './event-segment.ts';
 import {
   LONG_EVENTS_PER_STEP_MAX,
   PREVIOUS_VALUES_PER_STEP_MAX,
   RESPONSE_BYTES_TARGET,
   SCAN_BYTES_PER_STEP_MAX,
-} from './limits.js';
-import type { PreviousValues } from './previous-values.js';
-import { type Watcher, WatcherState } from './watcher.js';
-import type { WatcherScan } from './watcher-scan.js';
+} from './limits.ts';
+import type { PreviousValues } from './previous-values.ts';
+import { type Watcher, WatcherState } from './watcher.ts';
+import type { WatcherScan } from './watcher-scan.ts';
 
 export class LongDelivery {
   readonly watcher: Watcher;

@@ -1,4 +1,4 @@
-import type { Watcher } from './watcher.js';
+import type { Watcher } from './watcher.ts';
 
 /**
  * The watchers found for one key. The array is reused with a separate count, because emptying it would free its memory.

@@ -3,12 +3,12 @@
  * watchers that get the same revision live.
  */
 
-import { attempt, ByteWriter, type Loading } from '../../../base/stdx/index.js';
-import { Loads } from '../loads.js';
-import type { EventPieces } from './event-pieces.js';
-import type { EventSegment } from './event-segment.js';
-import type { WatchHistory } from './history.js';
-import type { Watcher } from './watcher.js';
+import { attempt, ByteWriter, type Loading } from '../../../base/stdx/index.ts';
+import { Loads } from '../loads.ts';
+import type { EventPieces } from './event-pieces.ts';
+import type { EventSegment } from './event-segment.ts';
+import type { WatchHistory } from './history.ts';
+import type { Watcher } from './watcher.ts';
 
 /** A scratch buffer that grew beyond this for one response is released. */
 const SCRATCH_BYTES_KEPT_MAX = 4 * 1024 * 1024;

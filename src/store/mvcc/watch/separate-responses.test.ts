@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Fixture, type Probe, Reader } from '../../../../tests/support/fixtures/mvcc/watch-fixture.js';
-import { encodeUtf8 } from '../../../base/stdx/index.js';
-import { SEPARATE_RESPONSES_MAX, SEPARATE_WATCHERS_MAX } from './limits.js';
+import { Fixture, type Probe, Reader } from '../../../../tests/support/fixtures/mvcc/watch-fixture.ts';
+import { encodeUtf8 } from '../../../base/stdx/index.ts';
+import { SEPARATE_RESPONSES_MAX, SEPARATE_WATCHERS_MAX } from './limits.ts';
 
 const key = encodeUtf8('k');
 

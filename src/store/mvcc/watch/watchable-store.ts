@@ -12,14 +12,14 @@
  * in one response.
  */
 
-import { assert } from '../../../base/stdx/index.js';
-import type { CommitListener, CommittedRevision } from '../commit-listener.js';
-import { CatchUp } from './catch-up.js';
-import { ColdWatchers } from './cold-watchers.js';
-import { EventLog } from './event-log.js';
-import { EventPieces } from './event-pieces.js';
-import type { EventSegment } from './event-segment.js';
-import type { WatchHistory } from './history.js';
+import { assert } from '../../../base/stdx/index.ts';
+import type { CommitListener, CommittedRevision } from '../commit-listener.ts';
+import { CatchUp } from './catch-up.ts';
+import { ColdWatchers } from './cold-watchers.ts';
+import { EventLog } from './event-log.ts';
+import { EventPieces } from './event-pieces.ts';
+import type { EventSegment } from './event-segment.ts';
+import type { WatchHistory } from './history.ts';
 import {
   BYTES_AT_ONCE_MAX,
   DELIVERIES_PER_STEP_MAX,
@@ -30,12 +30,12 @@ import {
   LOGGED_EVENTS_MAX,
   READERS_PER_STEP_MAX,
   SEPARATE_WATCHERS_MAX,
-} from './limits.js';
-import { Matches } from './matches.js';
-import { PreviousValues } from './previous-values.js';
-import type { WatchReader, WatchSink, WatchSpec } from './watcher.js';
-import { bytesOfWatcher, Watcher, WatcherState } from './watcher.js';
-import { WatcherIndex } from './watcher-index.js';
+} from './limits.ts';
+import { Matches } from './matches.ts';
+import { PreviousValues } from './previous-values.ts';
+import type { WatchReader, WatchSink, WatchSpec } from './watcher.ts';
+import { bytesOfWatcher, Watcher, WatcherState } from './watcher.ts';
+import { WatcherIndex } from './watcher-index.ts';
 
 export interface WatchableStoreOptions {
   /** Runs a function after the pending events (`Clock.defer`). */

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareBytes, encodeUtf8, Prng } from '../../../base/stdx/index.js';
-import { EVENT_DELETE, EVENT_PUT } from './event-segment.js';
-import { Matches } from './matches.js';
-import type { WatchSink } from './watcher.js';
-import { Watcher } from './watcher.js';
-import { WatcherIndex } from './watcher-index.js';
+import { compareBytes, encodeUtf8, Prng } from '../../../base/stdx/index.ts';
+import { EVENT_DELETE, EVENT_PUT } from './event-segment.ts';
+import { Matches } from './matches.ts';
+import type { WatchSink } from './watcher.ts';
+import { Watcher } from './watcher.ts';
+import { WatcherIndex } from './watcher-index.ts';
 
 const SINK: WatchSink = { reader: { ready: true }, deliver: () => {}, compacted: () => {} };
 

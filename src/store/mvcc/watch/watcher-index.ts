@@ -1,9 +1,9 @@
 /** Finds the watchers of a changed key, with a hash table for single keys and an interval tree for ranges. */
-import { assert, compareSlices } from '../../../base/stdx/index.js';
-import { IntervalTree } from './interval-tree.js';
-import type { Matches } from './matches.js';
-import type { Watcher } from './watcher.js';
-import { WatcherList } from './watcher-list.js';
+import { assert, compareSlices } from '../../../base/stdx/index.ts';
+import { IntervalTree } from './interval-tree.ts';
+import type { Matches } from './matches.ts';
+import type { Watcher } from './watcher.ts';
+import { WatcherList } from './watcher-list.ts';
 
 /** The watchers of one key; `next` chains the keys of equal hash. */
 interface WatchedKey {

@@ -1,6 +1,6 @@
-import { assert } from '../../../base/stdx/index.js';
-import type { Matches } from './matches.js';
-import type { Watcher } from './watcher.js';
+import { assert } from '../../../base/stdx/index.ts';
+import type { Matches } from './matches.ts';
+import type { Watcher } from './watcher.ts';
 
 /** The watchers of one key or one range, in no order. A watcher is in one list at a time. */
 export class WatcherList {

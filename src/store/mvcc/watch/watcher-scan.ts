@@ -1,12 +1,12 @@
 /** Reads the events of one watcher from the history a slice at a time, when there are too many to hold them all. */
 
-import { compareSlices, type Loading } from '../../../base/stdx/index.js';
-import type { RevisionRecord } from '../commit-listener.js';
-import type { ScanPlace } from '../scan-log.js';
-import { EVENT_DELETE, EVENT_PUT, EventSegment } from './event-segment.js';
-import type { WatchHistory } from './history.js';
-import { SCAN_BYTES_PER_STEP_MAX, SCAN_RECORDS_PER_STEP_MAX } from './limits.js';
-import type { Watcher, WatchSpec } from './watcher.js';
+import { compareSlices, type Loading } from '../../../base/stdx/index.ts';
+import type { RevisionRecord } from '../commit-listener.ts';
+import type { ScanPlace } from '../scan-log.ts';
+import { EVENT_DELETE, EVENT_PUT, EventSegment } from './event-segment.ts';
+import type { WatchHistory } from './history.ts';
+import { SCAN_BYTES_PER_STEP_MAX, SCAN_RECORDS_PER_STEP_MAX } from './limits.ts';
+import type { Watcher, WatchSpec } from './watcher.ts';
 
 export class WatcherScan {
   readonly #watcher: Watcher;

@@ -1,5 +1,5 @@
-import type { Piece, PieceFile } from '../../../base/stdx/index.js';
-import type { EventPieces } from './event-pieces.js';
+import type { Piece, PieceFile } from '../../../base/stdx/index.ts';
+import type { EventPieces } from './event-pieces.ts';
 
 /**
  * A watcher is a cursor over the revisions: it has seen all matching events below `next`, and none at or above it.

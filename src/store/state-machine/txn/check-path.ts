@@ -1,10 +1,10 @@
 /** Checks the chosen branches of a transaction before anything is changed. */
 
-import { compareBytes, decodeLatin1 } from '../../../base/stdx/index.js';
-import { type DeleteRangeRequest, Reason, type Refusal } from '../../../rpc/wire/index.js';
-import type { Store } from '../../mvcc/index.js';
-import { type LeaseTable, needsKey } from '../apply-kv.js';
-import type { TxnPath } from './choose-path.js';
+import { compareBytes, decodeLatin1 } from '../../../base/stdx/index.ts';
+import { type DeleteRangeRequest, Reason, type Refusal } from '../../../rpc/wire/index.ts';
+import type { Store } from '../../mvcc/index.ts';
+import { type LeaseTable, needsKey } from '../apply-kv.ts';
+import type { TxnPath } from './choose-path.ts';
 
 /**
  * Checks a chosen path against the state before the transaction: first all puts and then all ranges, as etcd does.

@@ -1,16 +1,16 @@
 /** Evaluates the compares of a transaction, which choose its branches. */
 
-import { attempt, compareSlices, EMPTY_BYTES, type Loading } from '../../../base/stdx/index.js';
+import { attempt, compareSlices, EMPTY_BYTES, type Loading } from '../../../base/stdx/index.ts';
 import {
   type Compare,
   CompareResult,
   CompareTarget,
   type RequestOp,
   type TxnRequest,
-} from '../../../rpc/wire/index.js';
-import { type KeyValueCursor, Loads, type Store } from '../../mvcc/index.js';
-import { loadCompared, loadOperands } from '../needed-values.js';
-import { type Slices, untilLoaded } from '../slices.js';
+} from '../../../rpc/wire/index.ts';
+import { type KeyValueCursor, Loads, type Store } from '../../mvcc/index.ts';
+import { loadCompared, loadOperands } from '../needed-values.ts';
+import { type Slices, untilLoaded } from '../slices.ts';
 
 /** Which branch each transaction of the tree takes: the outcome of its compares and of those nested on that branch. */
 export interface TxnPath {

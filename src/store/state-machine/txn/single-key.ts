@@ -1,6 +1,6 @@
 /** Executes operations on single keys. They are short, so nothing here can pause. */
 
-import { ByteWriter, EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { ByteWriter, EMPTY_BYTES } from '../../../base/stdx/index.ts';
 import {
   beginLength,
   type DeleteRangeRequest,
@@ -8,11 +8,11 @@ import {
   type PutRequest,
   type RangeRequest,
   type RequestOp,
-} from '../../../rpc/wire/index.js';
-import { RangeQuery, type Store } from '../../mvcc/index.js';
-import { endRange, executePut, fillQuery, type PutFields } from '../apply-kv.js';
-import { writeInnerHeader } from '../response.js';
-import type { TxnPath, TxnView } from './choose-path.js';
+} from '../../../rpc/wire/index.ts';
+import { RangeQuery, type Store } from '../../mvcc/index.ts';
+import { endRange, executePut, fillQuery, type PutFields } from '../apply-kv.ts';
+import { writeInnerHeader } from '../response.ts';
+import type { TxnPath, TxnView } from './choose-path.ts';
 
 const getQuery = new RangeQuery();
 

@@ -1,8 +1,8 @@
 /** Executes any transaction, and pauses whenever the store's slice is spent. */
 
-import { ByteWriter } from '../../../base/stdx/index.js';
-import type { DeleteRangeRequest, RangeRequest, Refusal } from '../../../rpc/wire/index.js';
-import { RangeQuery, type Store } from '../../mvcc/index.js';
+import { ByteWriter } from '../../../base/stdx/index.ts';
+import type { DeleteRangeRequest, RangeRequest, Refusal } from '../../../rpc/wire/index.ts';
+import { RangeQuery, type Store } from '../../mvcc/index.ts';
 import {
   BYTES_PER_VISIT,
   executeDeleteRange,
@@ -10,13 +10,13 @@ import {
   executeQuery,
   fillQuery,
   type KeyInterval,
-} from '../apply-kv.js';
-import { loadOperands } from '../needed-values.js';
-import { writeInnerHeader } from '../response.js';
-import { ResponseBuilder } from '../response-builder.js';
-import { type Slices, untilLoaded } from '../slices.js';
-import type { TxnPath, TxnView } from './choose-path.js';
-import { executeKeyOp, putFields } from './single-key.js';
+} from '../apply-kv.ts';
+import { loadOperands } from '../needed-values.ts';
+import { writeInnerHeader } from '../response.ts';
+import { ResponseBuilder } from '../response-builder.ts';
+import { type Slices, untilLoaded } from '../slices.ts';
+import type { TxnPath, TxnView } from './choose-path.ts';
+import { executeKeyOp, putFields } from './single-key.ts';
 
 /**
  * Runs a checked path, within the store's open write transaction unless it is read-only, and appends fields 2 and 3 of

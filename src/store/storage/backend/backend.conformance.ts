@@ -1,8 +1,8 @@
 /** The contract of the backend port; each implementation runs this suite from its own test file. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareBytes, concatBytes, encodeUtf8, Prng } from '../../../base/stdx/index.js';
-import { type BackendReader, type ReplaceableBackend, TABLES, type Table } from '../../mvcc/index.js';
+import { compareBytes, concatBytes, encodeUtf8, Prng } from '../../../base/stdx/index.ts';
+import { type BackendReader, type ReplaceableBackend, TABLES, type Table } from '../../mvcc/index.ts';
 
 export interface BackendUnderTest {
   readonly backend: ReplaceableBackend;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import { backendConformance } from './backend.conformance.js';
-import { MemoryBackend } from './memory-backend.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { backendConformance } from './backend.conformance.ts';
+import { MemoryBackend } from './memory-backend.ts';
 
 backendConformance('memory backend', () => {
   const backend = new MemoryBackend();

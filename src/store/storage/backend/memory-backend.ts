@@ -6,8 +6,8 @@
  * which exposes callers that reuse a buffer too early. A crash clone keeps a prefix of the transactions in progress.
  */
 
-import type { Prng } from '../../../base/stdx/index.js';
-import { assert } from '../../../base/stdx/index.js';
+import type { Prng } from '../../../base/stdx/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
 import type {
   BackendReader,
   BackendSnapshot,
@@ -15,8 +15,8 @@ import type {
   ReplaceableBackend,
   StagedBackend,
   Table,
-} from '../../mvcc/index.js';
-import { getFrom, MemoryContent, scanFrom, type TableMap } from './memory-content.js';
+} from '../../mvcc/index.ts';
+import { getFrom, MemoryContent, scanFrom, type TableMap } from './memory-content.ts';
 
 export interface MemoryBackendOptions {
   /** Delivers a commit later; as a microtask by default. A simulator adds its latency here. */

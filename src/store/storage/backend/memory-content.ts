@@ -1,8 +1,8 @@
 /** A backend's content in memory: sorted arrays, and the transactions that are not applied to them yet. */
 
-import type { Prng } from '../../../base/stdx/index.js';
-import { assert, compareBytes, copyOf } from '../../../base/stdx/index.js';
-import { type BackendReader, type BackendTransaction, TABLES, type Table } from '../../mvcc/index.js';
+import type { Prng } from '../../../base/stdx/index.ts';
+import { assert, compareBytes, copyOf } from '../../../base/stdx/index.ts';
+import { type BackendReader, type BackendTransaction, TABLES, type Table } from '../../mvcc/index.ts';
 
 /** LMDB's approximate overhead per record: node header, page pointer, padding and free space. */
 const RECORD_OVERHEAD_BYTES = 24;

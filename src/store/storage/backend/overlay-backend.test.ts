@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EMPTY_BYTES, Prng } from '../../../base/stdx/index.js';
-import type { Backend } from '../../mvcc/index.js';
-import { MemoryBackend } from './memory-backend.js';
-import { OverlayBackend } from './overlay-backend.js';
+import { EMPTY_BYTES, Prng } from '../../../base/stdx/index.ts';
+import type { Backend } from '../../mvcc/index.ts';
+import { MemoryBackend } from './memory-backend.ts';
+import { OverlayBackend } from './overlay-backend.ts';
 
 /** The records from `from` on, `limit` of them at the most. */
 function shown(backend: Backend, from: Uint8Array, to: Uint8Array | undefined, limit: number): string[] {

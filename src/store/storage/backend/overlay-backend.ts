@@ -3,8 +3,8 @@
  * without writing to the data directory.
  */
 
-import { compareBytes, decodeLatin1 } from '../../../base/stdx/index.js';
-import type { Backend, BackendReader, BackendSnapshot, BackendTransaction, Table } from '../../mvcc/index.js';
+import { compareBytes, decodeLatin1 } from '../../../base/stdx/index.ts';
+import type { Backend, BackendReader, BackendSnapshot, BackendTransaction, Table } from '../../mvcc/index.ts';
 
 interface Change {
   readonly key: Uint8Array;

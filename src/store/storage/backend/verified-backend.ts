@@ -13,11 +13,11 @@ import type {
   ReplaceableBackend,
   StagedBackend,
   Table,
-} from '../../mvcc/index.js';
-import type { IntegrityOptions } from './integrity/record-checksums.js';
-import { VerifiedContent } from './integrity/verified-content.js';
-import { verifiedView } from './integrity/verified-view.js';
-import { PACK_BYTES_MAX } from './packs/pack.js';
+} from '../../mvcc/index.ts';
+import type { IntegrityOptions } from './integrity/record-checksums.ts';
+import { VerifiedContent } from './integrity/verified-content.ts';
+import { verifiedView } from './integrity/verified-view.ts';
+import { PACK_BYTES_MAX } from './packs/pack.ts';
 
 export class VerifiedBackend implements ReplaceableBackend {
   readonly disk: BackendDisk | undefined;

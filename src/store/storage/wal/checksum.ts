@@ -1,4 +1,4 @@
-import { crc32c } from '../../../base/stdx/index.js';
+import { crc32c } from '../../../base/stdx/index.ts';
 
 /** The checksum of the log. Its id is written in every segment, so that a log is never read with another one. */
 export interface Checksum {

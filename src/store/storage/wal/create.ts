@@ -2,19 +2,19 @@
  * Creates a log. Its first segment is written under a temporary name, synced and renamed, so that a crash leaves either
  * no log or a complete one.
  */
-import type { Disk, Random } from '../../../base/platform/index.js';
-import { ByteWriter } from '../../../base/stdx/index.js';
-import type { HardState } from '../../../raft/index.js';
-import { syncAncestors } from '../ancestors.js';
-import { publishFile } from '../publish.js';
-import { writeAll } from '../write-all.js';
-import { FIRST_FRAME_TAG, FRAME_HEADER_BYTES, sealFrame } from './frame.js';
-import { SEGMENT_BYTES_FIRST } from './limits.js';
-import type { WalOptions } from './options.js';
-import { encodeHeader, encodeRecords, type SnapshotMarker, type WalMetadata } from './record.js';
-import { EMPTY_MARKER } from './replay.js';
-import { fillSlice, PREPARING_NAME, segmentName } from './segment-file.js';
-import { UnwrittenPattern } from './unwritten.js';
+import type { Disk, Random } from '../../../base/platform/index.ts';
+import { ByteWriter } from '../../../base/stdx/index.ts';
+import type { HardState } from '../../../raft/index.ts';
+import { syncAncestors } from '../ancestors.ts';
+import { publishFile } from '../publish.ts';
+import { writeAll } from '../write-all.ts';
+import { FIRST_FRAME_TAG, FRAME_HEADER_BYTES, sealFrame } from './frame.ts';
+import { SEGMENT_BYTES_FIRST } from './limits.ts';
+import type { WalOptions } from './options.ts';
+import { encodeHeader, encodeRecords, type SnapshotMarker, type WalMetadata } from './record.ts';
+import { EMPTY_MARKER } from './replay.ts';
+import { fillSlice, PREPARING_NAME, segmentName } from './segment-file.ts';
+import { UnwrittenPattern } from './unwritten.ts';
 
 export interface WalCreateOptions extends WalOptions {
   readonly random: Random;

@@ -1,5 +1,5 @@
-import { DamageError } from '../../../base/stdx/index.js';
-import type { Replay } from './replay.js';
+import { DamageError } from '../../../base/stdx/index.ts';
+import type { Replay } from './replay.ts';
 
 /**
  * Durable bytes have changed or are missing. The member must not take part in Raft with this log, because it may have

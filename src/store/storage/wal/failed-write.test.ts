@@ -1,10 +1,10 @@
 /** A write fails, its bytes stay in the page cache, and the member is restarted without a reboot. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import { MemoryDisk } from '../memory-disk.js';
-import { CRC32C } from './checksum.js';
-import { Wal } from './wal.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { MemoryDisk } from '../memory-disk.ts';
+import { CRC32C } from './checksum.ts';
+import { Wal } from './wal.ts';
 
 const OPTIONS = { checksum: CRC32C, segmentBytesFirst: 4096, segmentBytesMax: 4096 };
 

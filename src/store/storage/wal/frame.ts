@@ -15,8 +15,8 @@
  * files, and frames of the earlier use carry another segment number.
  * The salt is random: a client cannot store a value that looks like a frame.
  */
-import { assert, putUint32LE, readUint32LE } from '../../../base/stdx/index.js';
-import type { Checksum } from './checksum.js';
+import { assert, putUint32LE, readUint32LE } from '../../../base/stdx/index.ts';
+import type { Checksum } from './checksum.ts';
 
 export const FRAME_HEADER_BYTES = 32;
 /** 'QWAL', little-endian. */

@@ -1,9 +1,9 @@
 /** Decides whether the invalid bytes at the end of a log are a write that a crash interrupted, or damage. */
-import { copyOf, putUint32LE } from '../../../base/stdx/index.js';
-import type { Checksum } from './checksum.js';
-import { FRAME_HEADER_BYTES, type FrameHeader, isIntactFrame } from './frame.js';
-import type { SegmentReader } from './segment-reader.js';
-import { PATTERN_BYTES, type UnwrittenPattern } from './unwritten.js';
+import { copyOf, putUint32LE } from '../../../base/stdx/index.ts';
+import type { Checksum } from './checksum.ts';
+import { FRAME_HEADER_BYTES, type FrameHeader, isIntactFrame } from './frame.ts';
+import type { SegmentReader } from './segment-reader.ts';
+import { PATTERN_BYTES, type UnwrittenPattern } from './unwritten.ts';
 
 /**
  * True if a whole frame may once have been at `at` in a segment that was filled with `pattern`. `header` is undefined

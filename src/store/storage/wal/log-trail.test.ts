@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import { EntryKind } from '../../../raft/index.js';
-import { MemoryDisk } from '../memory-disk.js';
-import { CRC32C } from './checksum.js';
-import type { WalCreateOptions } from './create.js';
-import { recoverWal } from './recovery.js';
-import { EMPTY_MARKER } from './replay.js';
-import { Wal } from './wal.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import { EntryKind } from '../../../raft/index.ts';
+import { MemoryDisk } from '../memory-disk.ts';
+import { CRC32C } from './checksum.ts';
+import type { WalCreateOptions } from './create.ts';
+import { recoverWal } from './recovery.ts';
+import { EMPTY_MARKER } from './replay.ts';
+import { Wal } from './wal.ts';
 
 const markerAt = (index: number, term = 2) => ({ ...EMPTY_MARKER, index, term });
 

@@ -3,9 +3,9 @@
  * number and checksum of the frame with its last applied entry. A frame's checksum covers all frames before it, so it
  * tells apart two continuations of one copy.
  */
-import { ByteReader, ByteWriter } from '../../../base/stdx/index.js';
-import type { Entry } from '../../../raft/index.js';
-import type { Records } from './record.js';
+import { ByteReader, ByteWriter } from '../../../base/stdx/index.ts';
+import type { Entry } from '../../../raft/index.ts';
+import type { Records } from './record.ts';
 
 interface Frame {
   readonly sequence: number;

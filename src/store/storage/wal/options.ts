@@ -1,5 +1,5 @@
-import type { LogSink } from '../../../base/platform/index.js';
-import type { Checksum } from './checksum.js';
+import type { LogSink } from '../../../base/platform/index.ts';
+import type { Checksum } from './checksum.ts';
 
 export interface WalOptions {
   readonly checksum: Checksum;

@@ -4,8 +4,8 @@
  * are varints.
  */
 
-import { ByteReader, type ByteWriter, MalformedError } from '../../../base/stdx/index.js';
-import type { ConfState, Entry, EntryKind, HardState, NodeId } from '../../../raft/index.js';
+import { ByteReader, type ByteWriter, MalformedError } from '../../../base/stdx/index.ts';
+import type { ConfState, Entry, EntryKind, HardState, NodeId } from '../../../raft/index.ts';
 
 /** The log's owner. A member refuses a log of another cluster or member. */
 export interface WalMetadata {

@@ -1,9 +1,9 @@
 /** Prepares a recovered log for appending. */
-import type { Disk } from '../../../base/platform/index.js';
-import { writeAll } from '../write-all.js';
-import type { Recovery } from './recovery.js';
-import { fillSlice } from './segment-file.js';
-import { PATTERN_BYTES, UnwrittenPattern } from './unwritten.js';
+import type { Disk } from '../../../base/platform/index.ts';
+import { writeAll } from '../write-all.ts';
+import type { Recovery } from './recovery.ts';
+import { fillSlice } from './segment-file.ts';
+import { PATTERN_BYTES, UnwrittenPattern } from './unwritten.ts';
 
 /**
  * The last frame may be that of a failed write, and exist only in the page cache. No earlier one can, because a failed

@@ -2,9 +2,9 @@
  * The result of a log's records, read in order: the last hard state and snapshot marker, and the entries after it. An
  * entry whose index is already there replaces it and all that follow (thesis 3.5: a new leader's log wins).
  */
-import type { Entry, HardState } from '../../../raft/index.js';
-import { LogTrail, type StampedState } from './log-trail.js';
-import type { Records, SnapshotMarker, WalMetadata } from './record.js';
+import type { Entry, HardState } from '../../../raft/index.ts';
+import { LogTrail, type StampedState } from './log-trail.ts';
+import type { Records, SnapshotMarker, WalMetadata } from './record.ts';
 
 /** Where a log begins that no snapshot precedes. */
 export const EMPTY_MARKER: SnapshotMarker = {

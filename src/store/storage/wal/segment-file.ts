@@ -1,5 +1,5 @@
 /** Names of segment files, and filling them. */
-import type { DiskError, DiskFile } from '../../../base/platform/index.js';
+import type { DiskError, DiskFile } from '../../../base/platform/index.ts';
 
 const NAME = /^([0-9a-f]{16})\.wal$/;
 

@@ -4,17 +4,17 @@
  * the active segment is. An idle log therefore prepares nothing, a busy one is ready in time, and no timer is needed. A
  * ready segment already has its final name, so rolling over takes only a write.
  */
-import type { Disk, DiskFile, LogSink } from '../../../base/platform/index.js';
-import { DiskError } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
+import type { Disk, DiskFile, LogSink } from '../../../base/platform/index.ts';
+import { DiskError } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
 import {
   PREPARE_BEHIND_BYTES,
   PREPARE_FROM_FRACTION,
   PREPARE_SYNC_BYTES,
   PREPARE_UNTIL_FRACTION,
-} from './limits.js';
-import { fillAtOnce, fillSlice, PREPARING_NAME, type Segment, segmentName } from './segment-file.js';
-import { UnwrittenPattern } from './unwritten.js';
+} from './limits.ts';
+import { fillAtOnce, fillSlice, PREPARING_NAME, type Segment, segmentName } from './segment-file.ts';
+import { UnwrittenPattern } from './unwritten.ts';
 
 interface Preparation {
   readonly file: DiskFile;

@@ -1,7 +1,7 @@
 /** A window on a segment's content: reading a log takes a megabyte of memory or two, however long its segments. */
-import type { DiskFile } from '../../../base/platform/index.js';
-import { CorruptWalError } from './errors.js';
-import { READ_WINDOW_BYTES } from './limits.js';
+import type { DiskFile } from '../../../base/platform/index.ts';
+import { CorruptWalError } from './errors.ts';
+import { READ_WINDOW_BYTES } from './limits.ts';
 
 export class SegmentReader {
   readonly file: DiskFile;

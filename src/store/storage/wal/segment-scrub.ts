@@ -1,10 +1,10 @@
 /** Reads the frames of a segment again while the log is in use. */
-import type { Disk } from '../../../base/platform/index.js';
-import type { Checksum } from './checksum.js';
-import { CorruptWalError } from './errors.js';
-import { FRAME_HEADER_BYTES, isIntactFrame, readFrameHeader } from './frame.js';
-import type { UsedSegment } from './recovery.js';
-import { SegmentReader } from './segment-reader.js';
+import type { Disk } from '../../../base/platform/index.ts';
+import type { Checksum } from './checksum.ts';
+import { CorruptWalError } from './errors.ts';
+import { FRAME_HEADER_BYTES, isIntactFrame, readFrameHeader } from './frame.ts';
+import type { UsedSegment } from './recovery.ts';
+import { SegmentReader } from './segment-reader.ts';
 
 /**
  * Verifies what had been written when it began, and awaits `pause` before each read. Rejects with

@@ -4,9 +4,9 @@
  * the damage is a sector of zeros. A segment's header says whether it was filled. For a spare, and for a segment that
  * release 0.1 or 0.2 began, the last word tells: no frame covers it, and those releases left zeros or old frames there.
  */
-import { putUint32LE } from '../../../base/stdx/index.js';
-import { PREPARE_SLICE_BYTES } from './limits.js';
-import type { SegmentReader } from './segment-reader.js';
+import { putUint32LE } from '../../../base/stdx/index.ts';
+import { PREPARE_SLICE_BYTES } from './limits.ts';
+import type { SegmentReader } from './segment-reader.ts';
 
 export const PATTERN_BYTES = 8;
 

@@ -1,12 +1,12 @@
 /** A snapshot replaces the log: its marker and the hard state that speaks of it come together or not at all. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import type { Entry, HardState } from '../../../raft/index.js';
-import { MemoryDisk } from '../memory-disk.js';
-import { CRC32C } from './checksum.js';
-import type { SnapshotMarker } from './record.js';
-import { Wal } from './wal.js';
+import { Prng } from '../../../base/stdx/index.ts';
+import type { Entry, HardState } from '../../../raft/index.ts';
+import { MemoryDisk } from '../memory-disk.ts';
+import { CRC32C } from './checksum.ts';
+import type { SnapshotMarker } from './record.ts';
+import { Wal } from './wal.ts';
 
 const DIR = 'data/wal';
 const METADATA = { clusterId: 5n, memberId: 7n };

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { DiskOperation } from '../../../base/platform/index.js';
-import { DiskError } from '../../../base/platform/index.js';
-import { Prng } from '../../../base/stdx/index.js';
-import type { Entry, HardState } from '../../../raft/index.js';
-import { MemoryDisk } from '../memory-disk.js';
-import { CRC32C } from './checksum.js';
-import type { WalOptions } from './options.js';
-import type { SnapshotMarker } from './record.js';
-import { type RecoveredWal, Wal } from './wal.js';
+import type { DiskOperation } from '../../../base/platform/index.ts';
+import { DiskError } from '../../../base/platform/index.ts';
+import { Prng } from '../../../base/stdx/index.ts';
+import type { Entry, HardState } from '../../../raft/index.ts';
+import { MemoryDisk } from '../memory-disk.ts';
+import { CRC32C } from './checksum.ts';
+import type { WalOptions } from './options.ts';
+import type { SnapshotMarker } from './record.ts';
+import { type RecoveredWal, Wal } from './wal.ts';
 
 const DIR = 'data/member/wal';
 const METADATA = { clusterId: 0xffff_ffff_ffff_fff1n, memberId: 7n };

@@ -1,6 +1,6 @@
 /** etcd's Go client, with its packages concurrency, naming and mirror. */
-import type { Consumer } from '../consumer.js';
-import { buildGoTest, passGoTest } from '../go-test.js';
+import type { Consumer } from '../consumer.ts';
+import { buildGoTest, passGoTest } from '../go-test.ts';
 
 const TITLES = {
   TestLocks: 'locks exclude and sessions survive killed leaders, and a lost lease is reported',

@@ -1,14 +1,14 @@
 /** The Go client and Python's grpcio behind HAProxy and nginx, through network outages. The variants mostly wait, so they run side by side. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { eventually, REPOSITORY_ROOT, sleep } from '../../../support/harness/index.js';
-import type { Consumer } from '../consumer.js';
-import { buildGoTest } from '../go-test.js';
-import { tool } from '../install.js';
-import { beginOutage } from '../own-network.js';
-import { fromPypi } from '../python.js';
-import type { Stage } from '../stage.js';
-import { PROXIES, PROXY_PORT, startProxies } from './proxies.js';
+import { eventually, REPOSITORY_ROOT, sleep } from '../../../support/harness/index.ts';
+import type { Consumer } from '../consumer.ts';
+import { buildGoTest } from '../go-test.ts';
+import { tool } from '../install.ts';
+import { beginOutage } from '../own-network.ts';
+import { fromPypi } from '../python.ts';
+import type { Stage } from '../stage.ts';
+import { PROXIES, PROXY_PORT, startProxies } from './proxies.ts';
 
 const GRPCIO_VERSION = '1.86.1';
 const DRIVER = join(REPOSITORY_ROOT, 'tests/etcd/consumers/intermediaries/grpcio-driver.py');

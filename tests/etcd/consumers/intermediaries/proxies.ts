@@ -1,7 +1,7 @@
 /** HAProxy and nginx in front of a member. Their timeouts are long and they send no probes, so only the member can end a connection. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Stage } from '../stage.js';
+import type { Stage } from '../stage.ts';
 
 export const PROXIES = ['haproxy-tcp', 'haproxy-http', 'nginx'] as const;
 export const PROXY_PORT = 2379;

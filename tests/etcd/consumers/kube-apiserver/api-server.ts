@@ -4,8 +4,8 @@ import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import { eventually, freePort, TestAuthority, tlsOptions } from '../../../support/harness/index.js';
-import type { Stage } from '../stage.js';
+import { eventually, freePort, TestAuthority, tlsOptions } from '../../../support/harness/index.ts';
+import type { Stage } from '../stage.ts';
 
 const START_MS_MAX = 180_000;
 

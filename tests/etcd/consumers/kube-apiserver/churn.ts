@@ -1,7 +1,7 @@
 /** Writes, lists and watches one resource without pause, and checks that the three agree. */
 import assert from 'node:assert/strict';
-import { eventually, sleep } from '../../../support/harness/index.js';
-import { type ApiServer, type KubeList, type KubeObject, StatusError } from './api-server.js';
+import { eventually, sleep } from '../../../support/harness/index.ts';
+import { type ApiServer, type KubeList, type KubeObject, StatusError } from './api-server.ts';
 
 export interface Resource {
   readonly path: string;

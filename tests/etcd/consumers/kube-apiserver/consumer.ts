@@ -1,11 +1,11 @@
 /** Kubernetes' API server under steady churn. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import type { Consumer, Installed } from '../consumer.js';
-import { fromConda, tool } from '../install.js';
-import type { Stage } from '../stage.js';
-import { ApiServer, type KubeList, StatusError } from './api-server.js';
-import { Churn, type Resource } from './churn.js';
+import type { Consumer, Installed } from '../consumer.ts';
+import { fromConda, tool } from '../install.ts';
+import type { Stage } from '../stage.ts';
+import { ApiServer, type KubeList, StatusError } from './api-server.ts';
+import { Churn, type Resource } from './churn.ts';
 
 const VERSION = '1.34.3';
 

@@ -1,8 +1,8 @@
 /** Kubernetes' storage layer: the etcd3 store and the watch cache of k8s.io/apiserver. */
 import assert from 'node:assert/strict';
-import type { Consumer } from '../consumer.js';
-import { buildGoTest, type GoTest, passGoTest, runGoTest } from '../go-test.js';
-import type { Stage } from '../stage.js';
+import type { Consumer } from '../consumer.ts';
+import { buildGoTest, type GoTest, passGoTest, runGoTest } from '../go-test.ts';
+import type { Stage } from '../stage.ts';
 
 const LIBRARIES = ['k8s.io/apiserver', 'k8s.io/apimachinery', 'k8s.io/client-go', 'k8s.io/component-base'];
 

@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { REPOSITORY_ROOT } from '../../../support/harness/index.js';
-import type { Consumer } from '../consumer.js';
-import { built, fromConda, tool } from '../install.js';
-import { fromPypi, versionOfPackage } from '../python.js';
-import { scenarioFor } from './scenario.js';
+import { REPOSITORY_ROOT } from '../../../support/harness/index.ts';
+import type { Consumer } from '../consumer.ts';
+import { built, fromConda, tool } from '../install.ts';
+import { fromPypi, versionOfPackage } from '../python.ts';
+import { scenarioFor } from './scenario.ts';
 
 const TOOZ_VERSION = '9.2.0';
 /** The crate's build needs protoc. */

@@ -9,11 +9,11 @@
  * | `watch KEY` | `event VERSION` for each put since revision 1, or `compacted` |
  */
 import assert from 'node:assert/strict';
-import { eventually, sleep } from '../../../support/harness/index.js';
-import type { Background } from '../background.js';
-import type { Scenario } from '../consumer.js';
-import { killAsLeaders } from '../leaders.js';
-import type { Stage } from '../stage.js';
+import { eventually, sleep } from '../../../support/harness/index.ts';
+import type { Background } from '../background.ts';
+import type { Scenario } from '../consumer.ts';
+import { killAsLeaders } from '../leaders.ts';
+import type { Stage } from '../stage.ts';
 
 export interface Library {
   readonly driver: readonly string[];

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { chmodSync, chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, freePort, runCommand } from '../../../support/harness/index.js';
-import type { Background } from '../background.js';
-import type { Stage } from '../stage.js';
+import { eventually, freePort, runCommand } from '../../../support/harness/index.ts';
+import type { Background } from '../background.ts';
+import type { Stage } from '../stage.ts';
 
 export interface Programs {
   readonly python: string;

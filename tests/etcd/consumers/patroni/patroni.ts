@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '../../../../src/programs/exports/client.js';
-import { eventually, REPOSITORY_ROOT, tempDir } from '../../../support/harness/index.js';
-import type { Consumer } from '../consumer.js';
-import { fromConda, tool } from '../install.js';
-import { killAsLeaders } from '../leaders.js';
-import { fromPypi, versionOfPackage } from '../python.js';
-import type { Stage } from '../stage.js';
-import { PatroniNode, type Programs, type StoreSettings } from './node.js';
+import { connect } from '../../../../src/programs/exports/client.ts';
+import { eventually, REPOSITORY_ROOT, tempDir } from '../../../support/harness/index.ts';
+import type { Consumer } from '../consumer.ts';
+import { fromConda, tool } from '../install.ts';
+import { killAsLeaders } from '../leaders.ts';
+import { fromPypi, versionOfPackage } from '../python.ts';
+import type { Stage } from '../stage.ts';
+import { PatroniNode, type Programs, type StoreSettings } from './node.ts';
 
 const POSTGRES_VERSION = '18.6';
 const PREFIX = '/service/quoin/';

@@ -2,9 +2,9 @@
  * A case of the suite: a name, and what a client does. Whatever it calls is written down by the {@link Conversation}; the
  * case itself asserts nothing, because what is right is what real etcd answers to the same calls.
  */
-import type { Conversation } from './conversation.js';
-import type { FixtureName } from './fixtures.js';
-import type { Protocol } from './target.js';
+import type { Conversation } from './conversation.ts';
+import type { FixtureName } from './fixtures.ts';
+import type { Protocol } from './target.ts';
 
 export interface Needs {
   /** The cluster it is played on; default: the one that all cases share. */

@@ -1,6 +1,6 @@
 /** The way to one member in one protocol. Messages are JSON as the gateway has it, whatever the protocol. */
-import type { RpcMethod } from '../../../../src/rpc/wire/index.js';
-import type { Fields } from './rpc.js';
+import type { RpcMethod } from '../../../../src/rpc/wire/index.ts';
+import type { Fields } from './rpc.ts';
 
 export interface CallOptions {
   readonly metadata?: Readonly<Record<string, string>>;

@@ -2,7 +2,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ProxyKind, ProxyProcess } from '../../../features/proxy/proxy-process.js';
+import { type ProxyKind, ProxyProcess } from '../../../features/proxy/proxy-process.ts';
 import {
   ClusterProcess,
   channelCredentials,
@@ -10,13 +10,13 @@ import {
   type Program,
   TestAuthority,
   tempDir,
-} from '../../../support/harness/index.js';
-import type { Channel } from './channel.js';
-import { FIXTURES, type Fixture, type FixtureName, PRIVATE_KEY, PUBLIC_KEY } from './fixtures.js';
-import { GatewayChannel } from './gateway-channel.js';
-import { GrpcChannel } from './grpc-channel.js';
-import type { NormalForm } from './normal-form.js';
-import type { Protocol, Setting } from './target.js';
+} from '../../../support/harness/index.ts';
+import type { Channel } from './channel.ts';
+import { FIXTURES, type Fixture, type FixtureName, PRIVATE_KEY, PUBLIC_KEY } from './fixtures.ts';
+import { GatewayChannel } from './gateway-channel.ts';
+import { GrpcChannel } from './grpc-channel.ts';
+import type { NormalForm } from './normal-form.ts';
+import type { Protocol, Setting } from './target.ts';
 
 /**
  * `follower` and `other` are the members that did not lead when the cluster was first seen; in a cluster of one all are

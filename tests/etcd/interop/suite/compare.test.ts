@@ -1,10 +1,10 @@
 /** A difference is seen, and accepted only by the rule that is there for it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ACCEPTED_DIFFERENCES } from './accepted-differences.js';
-import type { Case } from './case.js';
-import { compareCase } from './compare.js';
-import type { Line } from './conversation.js';
+import { ACCEPTED_DIFFERENCES } from './accepted-differences.ts';
+import type { Case } from './case.ts';
+import { compareCase } from './compare.ts';
+import type { Line } from './conversation.ts';
 
 const CASE: Case = { name: 'range: an unknown order', play: () => Promise.resolve() };
 const TARGET = { members: 1, security: 'plain', protocol: 'grpc' } as const;

@@ -1,8 +1,8 @@
 /** Two accounts of the same case: where they differ, and whether that is on purpose. */
-import type { AcceptedDifference } from './accepted-differences.js';
-import type { Case } from './case.js';
-import type { Line } from './conversation.js';
-import type { Target } from './target.js';
+import type { AcceptedDifference } from './accepted-differences.ts';
+import type { Case } from './case.ts';
+import type { Line } from './conversation.ts';
+import type { Target } from './target.ts';
 
 export interface Difference {
   readonly name: string;

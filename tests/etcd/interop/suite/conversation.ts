@@ -2,16 +2,16 @@
  * One client's calls in one case, written down as they are answered. What is *done* to prepare a case is not written
  * down and must succeed; what is *called* may come out as it likes.
  */
-import { Status } from '../../../../src/rpc/transport/index.js';
-import type { MessageType } from '../../../../src/rpc/wire/index.js';
-import type { CallOptions, Channel, ChannelStream, Outcome } from './channel.js';
-import type { Cluster, Role } from './cluster.js';
-import type { Coverage } from './coverage.js';
-import { GatewayChannel } from './gateway-channel.js';
-import { GrpcChannel } from './grpc-channel.js';
-import type { NormalForm } from './normal-form.js';
-import { type Fields, methodOf, toJson } from './rpc.js';
-import type { Target } from './target.js';
+import { Status } from '../../../../src/rpc/transport/index.ts';
+import type { MessageType } from '../../../../src/rpc/wire/index.ts';
+import type { CallOptions, Channel, ChannelStream, Outcome } from './channel.ts';
+import type { Cluster, Role } from './cluster.ts';
+import type { Coverage } from './coverage.ts';
+import { GatewayChannel } from './gateway-channel.ts';
+import { GrpcChannel } from './grpc-channel.ts';
+import type { NormalForm } from './normal-form.ts';
+import { type Fields, methodOf, toJson } from './rpc.ts';
+import type { Target } from './target.ts';
 
 export interface Line {
   /** The request. */

@@ -1,7 +1,7 @@
 /** The coverage of the cases: methods, fields of requests that were not left at their defaults, and failures. */
-import { Kind, type MessageType, RPC_METHODS, type RpcMethod } from '../../../../src/rpc/wire/index.js';
-import type { ErrorRow } from './error-rows.js';
-import { type Fields, messageOf, shortName } from './rpc.js';
+import { Kind, type MessageType, RPC_METHODS, type RpcMethod } from '../../../../src/rpc/wire/index.ts';
+import type { ErrorRow } from './error-rows.ts';
+import { type Fields, messageOf, shortName } from './rpc.ts';
 
 export class Coverage {
   readonly methods = new Set<string>();

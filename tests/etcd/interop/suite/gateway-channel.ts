@@ -2,8 +2,8 @@
 import * as http from 'node:http';
 import * as https from 'node:https';
 import { WebSocket } from 'ws';
-import { Status } from '../../../../src/rpc/transport/index.js';
-import type { RpcMethod } from '../../../../src/rpc/wire/index.js';
+import { Status } from '../../../../src/rpc/transport/index.ts';
+import type { RpcMethod } from '../../../../src/rpc/wire/index.ts';
 import {
   type Arrival,
   ArrivalQueue,
@@ -12,8 +12,8 @@ import {
   type Channel,
   type ChannelStream,
   type Outcome,
-} from './channel.js';
-import type { Fields } from './rpc.js';
+} from './channel.ts';
+import type { Fields } from './rpc.ts';
 
 /** The deadline that a client sets is the server's affair; this one ends a call that stays unanswered. */
 const DEADLINE_SLACK_MS = 5000;

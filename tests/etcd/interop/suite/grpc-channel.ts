@@ -1,7 +1,7 @@
 /** gRPC by @grpc/grpc-js and the files in `proto/`; the product's codecs have no part in it. */
 import * as grpc from '@grpc/grpc-js';
-import type { RpcMethod } from '../../../../src/rpc/wire/index.js';
-import { loadMethods } from '../../../support/harness/clients/methods.js';
+import type { RpcMethod } from '../../../../src/rpc/wire/index.ts';
+import { loadMethods } from '../../../support/harness/clients/methods.ts';
 import {
   ArrivalQueue,
   CALL_TIMEOUT_MS,
@@ -9,8 +9,8 @@ import {
   type Channel,
   type ChannelStream,
   type Outcome,
-} from './channel.js';
-import type { Fields } from './rpc.js';
+} from './channel.ts';
+import type { Fields } from './rpc.ts';
 
 const METHODS = loadMethods({ longs: String, enums: String, bytes: String, defaults: false });
 

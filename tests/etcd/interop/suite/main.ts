@@ -3,12 +3,12 @@
  * status 1 if there is a difference that is not accepted, or a method, an option or a row of errors that no case met.
  */
 import { parseArgs } from 'node:util';
-import type { ProxyKind } from '../../../features/proxy/proxy-process.js';
-import { skipWithoutServer } from '../../../support/harness/index.js';
-import { ACCEPTED_DIFFERENCES } from './accepted-differences.js';
-import { CASES } from './cases/index.js';
-import { SuiteRun } from './suite-run.js';
-import { MEMBERS, type Members, PROTOCOLS, type Protocol, SECURITIES, type Security } from './target.js';
+import type { ProxyKind } from '../../../features/proxy/proxy-process.ts';
+import { skipWithoutServer } from '../../../support/harness/index.ts';
+import { ACCEPTED_DIFFERENCES } from './accepted-differences.ts';
+import { CASES } from './cases/index.ts';
+import { SuiteRun } from './suite-run.ts';
+import { MEMBERS, type Members, PROTOCOLS, type Protocol, SECURITIES, type Security } from './target.ts';
 
 const { values } = parseArgs({
   options: {

@@ -1,8 +1,8 @@
 /** Values of one run alone go; nothing else does. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NormalForm } from './normal-form.js';
-import { type Fields, methodOf } from './rpc.js';
+import { NormalForm } from './normal-form.ts';
+import { type Fields, methodOf } from './rpc.ts';
 
 const base64 = (text: string): string => Buffer.from(text, 'latin1').toString('base64');
 

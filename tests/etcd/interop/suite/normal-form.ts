@@ -3,9 +3,9 @@
  * ids, ports, tokens, sizes and times are replaced by what they stand for. Nothing else is taken away: a field that is
  * missing, or there without need, is a difference.
  */
-import { Kind, type MessageField, type MessageType } from '../../../../src/rpc/wire/index.js';
-import { renderBytes } from '../../../support/harness/index.js';
-import { type Fields, messageOf } from './rpc.js';
+import { Kind, type MessageField, type MessageType } from '../../../../src/rpc/wire/index.ts';
+import { renderBytes } from '../../../support/harness/index.ts';
+import { type Fields, messageOf } from './rpc.ts';
 
 const REVISION_FIELDS: ReadonlySet<string> = new Set([
   'revision',

@@ -1,16 +1,16 @@
 /** Plays cases on one program in one setting, one after the other, and keeps what was written down. */
 
-import type { ProxyKind } from '../../../features/proxy/proxy-process.js';
-import type { Program } from '../../../support/harness/index.js';
-import type { Case } from './case.js';
-import { Cluster } from './cluster.js';
-import { Conversation, type Line } from './conversation.js';
-import type { Coverage } from './coverage.js';
-import { FIXTURES, type Fixture, type FixtureName } from './fixtures.js';
-import { NormalForm } from './normal-form.js';
-import type { Fields } from './rpc.js';
-import type { Setting, Target } from './target.js';
-import { wipe } from './wipe.js';
+import type { ProxyKind } from '../../../features/proxy/proxy-process.ts';
+import type { Program } from '../../../support/harness/index.ts';
+import type { Case } from './case.ts';
+import { Cluster } from './cluster.ts';
+import { Conversation, type Line } from './conversation.ts';
+import type { Coverage } from './coverage.ts';
+import { FIXTURES, type Fixture, type FixtureName } from './fixtures.ts';
+import { NormalForm } from './normal-form.ts';
+import type { Fields } from './rpc.ts';
+import type { Setting, Target } from './target.ts';
+import { wipe } from './wipe.ts';
 
 export class Player {
   readonly #program: Program;

@@ -8,7 +8,7 @@ import {
   type MessageType,
   RPC_METHODS,
   type RpcMethod,
-} from '../../../../src/rpc/wire/index.js';
+} from '../../../../src/rpc/wire/index.ts';
 
 export interface Fields {
   readonly [name: string]: unknown;

@@ -1,6 +1,6 @@
 /** The common beginning of many cases. */
-import type { Conversation } from './conversation.js';
-import type { Fields } from './rpc.js';
+import type { Conversation } from './conversation.ts';
+import type { Fields } from './rpc.ts';
 
 export const READ = 0;
 export const WRITE = 1;

@@ -1,14 +1,14 @@
 /** One run over all chosen targets: the two programs side by side, progress as it goes, and a table at the end. */
-import type { ProxyKind } from '../../../features/proxy/proxy-process.js';
-import type { AcceptedDifference } from './accepted-differences.js';
-import type { Case } from './case.js';
-import { compareCase, type Difference } from './compare.js';
-import type { Line } from './conversation.js';
-import { Coverage } from './coverage.js';
-import { ERROR_ROWS } from './error-rows.js';
-import { FIXTURES, type Fixture } from './fixtures.js';
-import { Player } from './player.js';
-import { type CaseListener, Progress } from './progress.js';
+import type { ProxyKind } from '../../../features/proxy/proxy-process.ts';
+import type { AcceptedDifference } from './accepted-differences.ts';
+import type { Case } from './case.ts';
+import { compareCase, type Difference } from './compare.ts';
+import type { Line } from './conversation.ts';
+import { Coverage } from './coverage.ts';
+import { ERROR_ROWS } from './error-rows.ts';
+import { FIXTURES, type Fixture } from './fixtures.ts';
+import { Player } from './player.ts';
+import { type CaseListener, Progress } from './progress.ts';
 import {
   describeSetting,
   describeTarget,
@@ -17,7 +17,7 @@ import {
   type Security,
   type Setting,
   type Target,
-} from './target.js';
+} from './target.ts';
 
 export interface SuiteOptions {
   readonly cases: readonly Case[];

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { REPOSITORY_ROOT } from '../../../support/harness/index.js';
-import { ACCEPTED_DIFFERENCES } from './accepted-differences.js';
-import { CASES } from './cases/index.js';
-import { ERROR_ROWS } from './error-rows.js';
+import { REPOSITORY_ROOT } from '../../../support/harness/index.ts';
+import { ACCEPTED_DIFFERENCES } from './accepted-differences.ts';
+import { CASES } from './cases/index.ts';
+import { ERROR_ROWS } from './error-rows.ts';
 
 const CASES_MIN = 400;
 /** Rows of each of the five tables of errors. */

@@ -1,7 +1,7 @@
 /** Leaves a shared cluster as a case found it: no key, lease, alarm, user or role, and auth off. */
-import type { Conversation } from './conversation.js';
-import type { Fields } from './rpc.js';
-import { disableAuth } from './steps.js';
+import type { Conversation } from './conversation.ts';
+import type { Fields } from './rpc.ts';
+import { disableAuth } from './steps.ts';
 
 const EVERYTHING = { key: '\0', range_end: '\0' };
 const DEACTIVATE = 2;

@@ -4,15 +4,15 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../../../src/base/stdx/index.js';
-import { type Client, connect } from '../../../../src/programs/exports/client.js';
+import { Prng } from '../../../../src/base/stdx/index.ts';
+import { type Client, connect } from '../../../../src/programs/exports/client.ts';
 import {
   ClusterProcess,
   eventually,
   MemberProcess,
   skipWithoutServer,
   sleep,
-} from '../../../support/harness/index.js';
+} from '../../../support/harness/index.ts';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 

@@ -7,7 +7,7 @@ import {
   type Program,
   REPOSITORY_ROOT,
   runCommand,
-} from '../../../support/harness/index.js';
+} from '../../../support/harness/index.ts';
 
 export async function exportInPlace({ dataDir }: MemberProcess): Promise<void> {
   const args = ['export-data-dir', '--in-place', '--data-dir', dataDir];

@@ -9,7 +9,7 @@ import {
   RawClient,
   skipWithoutServer,
   tempDir,
-} from '../../../support/harness/index.js';
+} from '../../../support/harness/index.ts';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 const EXIT_MS = 60_000;

@@ -1,7 +1,7 @@
 /** Leases through migrations to etcd and back. QUOIN_MIGRATIONS sets how many follow each other. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connect } from '../../../../src/programs/exports/client.js';
+import { connect } from '../../../../src/programs/exports/client.ts';
 import {
   ClusterProcess,
   eventually,
@@ -10,8 +10,8 @@ import {
   type Program,
   skipWithoutServer,
   sleep,
-} from '../../../support/harness/index.js';
-import { convert, exportInPlace } from './convert.js';
+} from '../../../support/harness/index.ts';
+import { convert, exportInPlace } from './convert.ts';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 const MIGRATIONS = Number(process.env['QUOIN_MIGRATIONS'] ?? 2);

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { after, describe, test } from 'node:test';
-import { connect } from '../../../../src/programs/exports/client.js';
+import { connect } from '../../../../src/programs/exports/client.ts';
 import {
   eventually,
   findEtcdProgram,
@@ -14,7 +14,7 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../../support/harness/index.js';
+} from '../../../support/harness/index.ts';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 const PROGRAMS: Readonly<Record<string, string>> = {

@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { connect, type TestClient } from '../../../support/harness/clients/client.js';
+import { connect, type TestClient } from '../../../support/harness/clients/client.ts';
 import {
   ClusterProcess,
   eventually,
   type MemberProcess,
   skipWithoutServer,
-} from '../../../support/harness/index.js';
-import { convert } from './convert.js';
+} from '../../../support/harness/index.ts';
+import { convert } from './convert.ts';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 

@@ -4,22 +4,22 @@ import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { Prng } from '../../../../src/base/stdx/index.js';
-import { inspectTakeover } from '../../../../src/host/data-dir/takeover/inspect.js';
-import { layoutOf } from '../../../../src/host/data-dir/takeover/layout.js';
-import { takeOverEtcdData } from '../../../../src/host/data-dir/takeover/take-over.js';
-import { NodeDisk } from '../../../../src/host/node/fs/disk.js';
-import { connect } from '../../../../src/programs/exports/client.js';
-import { frameAt } from '../../../../src/store/formats/data-dir/wal-records.js';
-import { EtcdDataError, type EtcdLog, readEtcdLog } from '../../../../src/store/formats/index.js';
+import { Prng } from '../../../../src/base/stdx/index.ts';
+import { inspectTakeover } from '../../../../src/host/data-dir/takeover/inspect.ts';
+import { layoutOf } from '../../../../src/host/data-dir/takeover/layout.ts';
+import { takeOverEtcdData } from '../../../../src/host/data-dir/takeover/take-over.ts';
+import { NodeDisk } from '../../../../src/host/node/fs/disk.ts';
+import { connect } from '../../../../src/programs/exports/client.ts';
+import { frameAt } from '../../../../src/store/formats/data-dir/wal-records.ts';
+import { EtcdDataError, type EtcdLog, readEtcdLog } from '../../../../src/store/formats/index.ts';
 import {
   ClusterProcess,
   eventually,
   MemberProcess,
   skipWithoutServer,
   tempDir,
-} from '../../../support/harness/index.js';
-import { Load } from '../../takeover/load.js';
+} from '../../../support/harness/index.ts';
+import { Load } from '../../takeover/load.ts';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 const FLIPS = Number(process.env['QUOIN_FLIPS'] ?? 200);

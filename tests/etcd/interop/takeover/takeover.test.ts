@@ -6,8 +6,8 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
-import { Prng } from '../../../../src/base/stdx/index.js';
-import { connect } from '../../../../src/programs/exports/client.js';
+import { Prng } from '../../../../src/base/stdx/index.ts';
+import { connect } from '../../../../src/programs/exports/client.ts';
 import {
   findEtcdProgram,
   findEtcdServers,
@@ -17,9 +17,9 @@ import {
   sleep,
   tempDir,
   versionOf,
-} from '../../../support/harness/index.js';
-import { enableAuth, Load, ROOT, WRITER } from '../../takeover/load.js';
-import { assertSameState, stateOf } from '../../takeover/state.js';
+} from '../../../support/harness/index.ts';
+import { enableAuth, Load, ROOT, WRITER } from '../../takeover/load.ts';
+import { assertSameState, stateOf } from '../../takeover/state.ts';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 const etcdutl = findEtcdProgram('etcdutl') ?? '';

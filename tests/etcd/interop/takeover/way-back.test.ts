@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { Prng } from '../../../../src/base/stdx/index.js';
-import { connect } from '../../../../src/programs/exports/client.js';
+import { Prng } from '../../../../src/base/stdx/index.ts';
+import { connect } from '../../../../src/programs/exports/client.ts';
 import {
   ClusterProcess,
   eventually,
@@ -14,9 +14,9 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../../support/harness/index.js';
-import { enableAuth, Load, ROOT } from '../../takeover/load.js';
-import { assertSameState, stateOf } from '../../takeover/state.js';
+} from '../../../support/harness/index.ts';
+import { enableAuth, Load, ROOT } from '../../takeover/load.ts';
+import { assertSameState, stateOf } from '../../takeover/state.ts';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 const QUOINUTL = join(REPOSITORY_ROOT, 'bin', 'quoinutl');

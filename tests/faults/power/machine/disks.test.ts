@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Disks } from './disks.js';
+import { Disks } from './disks.ts';
 
 const textAt = (disks: Disks, disk: number, offset: number, length: number): string =>
   Buffer.concat(disks.read(disk, offset, length)).toString();

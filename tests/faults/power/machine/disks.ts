@@ -2,7 +2,7 @@
  * Disks in memory with a volatile write cache. The writes and cache flushes of all disks go into one recording, from which they can be
  * rebuilt as a power cut at any moment could have left them.
  */
-import { Prng } from '../../../../src/base/stdx/prng.js';
+import { Prng } from '../../../../src/base/stdx/prng.ts';
 
 export const BLOCK_BYTES = 4096;
 /** XFS needs 300 MiB. Blocks of zeros take no memory. */

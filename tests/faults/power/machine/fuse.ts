@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readSync, writeSync, writevSync } from 'node:fs';
 import { constants } from 'node:os';
-import { mount } from './kernel.js';
+import { mount } from './kernel.ts';
 
 /** The files have the names `0`, `1` and so on. Any other name is the file {@link CONTROL}. */
 export interface Files {

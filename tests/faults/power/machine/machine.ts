@@ -3,11 +3,11 @@ import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { eventually } from '../../../support/harness/wait.js';
-import type { Cut, DiskCommand, Disks } from './disks.js';
-import type { FileSystem } from './file-systems.js';
-import { startFuseServer } from './fuse.js';
-import { attachLoop, type LoopDevice, mount, unmount } from './kernel.js';
+import { eventually } from '../../../support/harness/wait.ts';
+import type { Cut, DiskCommand, Disks } from './disks.ts';
+import type { FileSystem } from './file-systems.ts';
+import { startFuseServer } from './fuse.ts';
+import { attachLoop, type LoopDevice, mount, unmount } from './kernel.ts';
 
 /** One for each of three members, and one for a log. */
 const DISKS_MAX = 4;
@@ -28,7 +28,7 @@ export class Machine {
   #system: FileSystem | undefined;
 
   static async open(folder: string): Promise<Machine> {
-    const mountDisks = await startFuseServer(join(import.meta.dirname, 'serve-disks.js'));
+    const mountDisks = await startFuseServer(join(import.meta.dirname, 'serve-disks.ts'));
     mount('power', folder, 'tmpfs');
     await mountDisks(join(folder, 'fuse'));
     return new Machine(folder);

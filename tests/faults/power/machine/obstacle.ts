@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
-import { findInPath } from '../../../support/harness/programs.js';
+import { findInPath } from '../../../support/harness/programs.ts';
 
 /** Arguments of `setpriv` for a command whose mounts, ports and processes end with it or with its parent, even after SIGKILL. */
 export const ISOLATED = '--pdeathsig KILL unshare --mount --net --pid --kill-child --mount-proc'.split(' ');

@@ -2,8 +2,8 @@
  * A program that serves the disks over FUSE, as the files `0`, `1` and so on. Commands are written to the file `control`, and their
  * results are read from it.
  */
-import { DISK_BYTES, type DiskCommand, Disks } from './disks.js';
-import { CONTROL, serveFiles } from './fuse.js';
+import { DISK_BYTES, type DiskCommand, Disks } from './disks.ts';
+import { CONTROL, serveFiles } from './fuse.ts';
 
 const disks = new Disks();
 let result = Buffer.alloc(0);

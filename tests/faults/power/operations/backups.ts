@@ -1,11 +1,11 @@
 /** Snapshot files, archives, restores and standbys. */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
-import { eventually } from '../../../support/harness/wait.js';
-import { quoinctl, quoinutl } from '../programs.js';
-import { clientUrl, type Site, type Start } from '../site.js';
-import type { Operation, Operations } from './operation.js';
-import { compareRestored, finishing, load, seed, servesOrRefuses, starting, write } from './steps.js';
+import { eventually } from '../../../support/harness/wait.ts';
+import { quoinctl, quoinutl } from '../programs.ts';
+import { clientUrl, type Site, type Start } from '../site.ts';
+import type { Operation, Operations } from './operation.ts';
+import { compareRestored, finishing, load, seed, servesOrRefuses, starting, write } from './steps.ts';
 
 const backupFlags = (archive: string): string[] => [`--backup-url=${archive}`, '--backup-interval=100ms'];
 

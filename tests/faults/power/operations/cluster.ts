@@ -1,9 +1,9 @@
 /** The operations of three members, which all lose power at the same instant. */
 import assert from 'node:assert/strict';
-import type { Program } from '../../../support/harness/programs.js';
-import type { Site } from '../site.js';
-import type { Operation, Operations } from './operation.js';
-import { damageDatabase, damageLog, rollLog, seed, seedAndDamage, starting, write } from './steps.js';
+import type { Program } from '../../../support/harness/programs.ts';
+import type { Site } from '../site.ts';
+import type { Operation, Operations } from './operation.ts';
+import { damageDatabase, damageLog, rollLog, seed, seedAndDamage, starting, write } from './steps.ts';
 
 const ALL = { members: [0, 1, 2] };
 

@@ -1,9 +1,9 @@
-import { BACKUP_OPERATIONS } from './backups.js';
-import { CLUSTER_OPERATIONS } from './cluster.js';
-import { MEMBER_OPERATIONS } from './member.js';
-import type { Operations } from './operation.js';
-import { STALL_OPERATIONS } from './stalls.js';
-import { TOOL_OPERATIONS } from './tools.js';
+import { BACKUP_OPERATIONS } from './backups.ts';
+import { CLUSTER_OPERATIONS } from './cluster.ts';
+import { MEMBER_OPERATIONS } from './member.ts';
+import type { Operations } from './operation.ts';
+import { STALL_OPERATIONS } from './stalls.ts';
+import { TOOL_OPERATIONS } from './tools.ts';
 
 export const OPERATIONS: Operations = {
   ...MEMBER_OPERATIONS,

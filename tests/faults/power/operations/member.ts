@@ -1,9 +1,9 @@
 /** The operations of a single member. */
 import assert from 'node:assert/strict';
 import { linkSync, renameSync, rmSync } from 'node:fs';
-import { eventually, sleep } from '../../../support/harness/wait.js';
-import { clientUrl, type Site } from '../site.js';
-import type { Operations } from './operation.js';
+import { eventually, sleep } from '../../../support/harness/wait.ts';
+import { clientUrl, type Site } from '../site.ts';
+import type { Operations } from './operation.ts';
 import {
   compact,
   damageDatabase,
@@ -16,7 +16,7 @@ import {
   seedWithGaps,
   starting,
   write,
-} from './steps.js';
+} from './steps.ts';
 
 /** More keys than one slice deletes. */
 async function seedMany(site: Site): Promise<void> {

@@ -1,4 +1,4 @@
-import type { Site } from '../site.js';
+import type { Site } from '../site.ts';
 
 export interface Operation {
   /** Three members, each on its own disk. The cuts hit all disks, at the flushes of the first member or of all. */

@@ -1,10 +1,10 @@
 /** All three members lose power while a disk of member 0 is stalled, and that member serves revisions that its files lack. */
 import assert from 'node:assert/strict';
-import { eventually, sleep } from '../../../support/harness/wait.js';
-import { clientUrl, type Site } from '../site.js';
-import { Witness } from '../witness.js';
-import type { Operation, Operations } from './operation.js';
-import { seed } from './steps.js';
+import { eventually, sleep } from '../../../support/harness/wait.ts';
+import { clientUrl, type Site } from '../site.ts';
+import { Witness } from '../witness.ts';
+import type { Operation, Operations } from './operation.ts';
+import { seed } from './steps.ts';
 
 /** An election would end the hiding of the stall, so a busy machine must not cause one. */
 const ELECTION_MS = 2000;

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, statSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually } from '../../../support/harness/wait.js';
-import { quoinutl } from '../programs.js';
-import type { Site, Start } from '../site.js';
-import type { Operation } from './operation.js';
+import { eventually } from '../../../support/harness/wait.ts';
+import { quoinutl } from '../programs.ts';
+import type { Site, Start } from '../site.ts';
+import type { Operation } from './operation.ts';
 
 const LAST_SEEDED = 'last of the seed';
 

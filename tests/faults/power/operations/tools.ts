@@ -1,9 +1,9 @@
 /** The commands of `quoinutl` that change a stopped member. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
-import { quoinutl } from '../programs.js';
-import type { Site } from '../site.js';
-import type { Operations } from './operation.js';
+import { quoinutl } from '../programs.ts';
+import type { Site } from '../site.ts';
+import type { Operations } from './operation.ts';
 import {
   damageLog,
   finishing,
@@ -12,7 +12,7 @@ import {
   seedAndDamage,
   seedWithGaps,
   servesOrRefuses,
-} from './steps.js';
+} from './steps.ts';
 
 const onMember = (site: Site, ...args: string[]): Promise<string> => quoinutl(...args, ...site.folderFlags);
 const truncateLog = finishing((site) => onMember(site, 'truncate-log'));

@@ -1,11 +1,11 @@
 /** What an archive must hold besides the load's keys: leases, their keys and users. Also samples the cluster's hashes. */
 import assert from 'node:assert/strict';
-import type { Prng } from '../../../../src/base/stdx/index.js';
-import { EtcdError, type Rpcs, rangeOfPrefix } from '../../../../src/clients/client/index.js';
-import type { HashKVResponse } from '../../../../src/rpc/wire/index.js';
-import { bytes } from '../../../features/backup/support.js';
-import { eventually, sleep } from '../../../support/harness/index.js';
-import type { Load } from '../load.js';
+import type { Prng } from '../../../../src/base/stdx/index.ts';
+import { EtcdError, type Rpcs, rangeOfPrefix } from '../../../../src/clients/client/index.ts';
+import type { HashKVResponse } from '../../../../src/rpc/wire/index.ts';
+import { bytes } from '../../../features/backup/support.ts';
+import { eventually, sleep } from '../../../support/harness/index.ts';
+import type { Load } from '../load.ts';
 
 /** Sorts before the load's keys, so that no range of the load deletes them. */
 export const OWN_PREFIX = 'backup/';

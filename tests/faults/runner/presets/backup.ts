@@ -1,10 +1,10 @@
 /** `npm run test:long -- backup:chaos`: a cluster backs itself up under faults, and then its archive is restored and compared. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Prng } from '../../../../src/base/stdx/index.js';
-import type { Rpcs } from '../../../../src/clients/client/index.js';
-import { FakeBucket, TEST_CREDENTIALS } from '../../../features/backup/fake-bucket.js';
-import { archiveAt, archived, clientOf, enableAuth, metricOf } from '../../../features/backup/support.js';
+import { Prng } from '../../../../src/base/stdx/index.ts';
+import type { Rpcs } from '../../../../src/clients/client/index.ts';
+import { FakeBucket, TEST_CREDENTIALS } from '../../../features/backup/fake-bucket.ts';
+import { archiveAt, archived, clientOf, enableAuth, metricOf } from '../../../features/backup/support.ts';
 import {
   ClusterProcess,
   eventually,
@@ -13,13 +13,13 @@ import {
   removeDir,
   sleep,
   tempDir,
-} from '../../../support/harness/index.js';
-import { kill } from '../faults.js';
-import { Load } from '../load.js';
-import { preset } from '../preset.js';
-import { type Fault, type RunResult, runFaults } from '../runner.js';
-import { BackupRequests, OWN_PREFIX } from './backup-requests.js';
-import { checkArchive, leasesAndUsersOf } from './restores.js';
+} from '../../../support/harness/index.ts';
+import { kill } from '../faults.ts';
+import { Load } from '../load.ts';
+import { preset } from '../preset.ts';
+import { type Fault, type RunResult, runFaults } from '../runner.ts';
+import { BackupRequests, OWN_PREFIX } from './backup-requests.ts';
+import { checkArchive, leasesAndUsersOf } from './restores.ts';
 
 const SKEW_MS_MAX = 700;
 const ROUNDS = 3;

@@ -1,11 +1,11 @@
 /** `npm run test:long -- chaos`: every fault of members, and with `--partitions` of their links. */
 import assert from 'node:assert/strict';
-import type { Program } from '../../../support/harness/index.js';
-import { FaultCluster, shortLog } from '../cluster.js';
-import { memberFaults, partitionFaults, type Scene } from '../faults.js';
-import { Load } from '../load.js';
-import { preset } from '../preset.js';
-import { checkMembers, runFaults } from '../runner.js';
+import type { Program } from '../../../support/harness/index.ts';
+import { FaultCluster, shortLog } from '../cluster.ts';
+import { memberFaults, partitionFaults, type Scene } from '../faults.ts';
+import { Load } from '../load.ts';
+import { preset } from '../preset.ts';
+import { checkMembers, runFaults } from '../runner.ts';
 
 const ELECTION_TIMEOUT_MS = 1000;
 /** A median of fewer failovers means nothing. */

@@ -1,19 +1,19 @@
 /** `npm run test:long -- client:chaos`: the client's watches, maps, locks and queues while members, links and its own connections fail. */
 
-import { decodeUtf8 } from '../../../../src/base/stdx/index.js';
-import { connect } from '../../../../src/programs/exports/client.js';
-import { type Program, removeDir, sleep, tempDir } from '../../../support/harness/index.js';
-import { NetnsMember } from '../../netns/member.js';
-import { Network, whyNoNetwork } from '../../netns/network.js';
-import { SHORT_ELECTIONS } from '../cluster.js';
-import { pause } from '../faults.js';
-import { Load } from '../load.js';
-import { preset } from '../preset.js';
-import { type Fault, runFaults } from '../runner.js';
-import { buildGoRecipes, Consumers } from './consumers.js';
-import { Contenders, checkFences } from './contenders.js';
-import { type FaultyPorts, faultyClient, type Mode } from './faulty-ports.js';
-import { FollowObserver, WatchObserver } from './observers.js';
+import { decodeUtf8 } from '../../../../src/base/stdx/index.ts';
+import { connect } from '../../../../src/programs/exports/client.ts';
+import { type Program, removeDir, sleep, tempDir } from '../../../support/harness/index.ts';
+import { NetnsMember } from '../../netns/member.ts';
+import { Network, whyNoNetwork } from '../../netns/network.ts';
+import { SHORT_ELECTIONS } from '../cluster.ts';
+import { pause } from '../faults.ts';
+import { Load } from '../load.ts';
+import { preset } from '../preset.ts';
+import { type Fault, runFaults } from '../runner.ts';
+import { buildGoRecipes, Consumers } from './consumers.ts';
+import { Contenders, checkFences } from './contenders.ts';
+import { type FaultyPorts, faultyClient, type Mode } from './faulty-ports.ts';
+import { FollowObserver, WatchObserver } from './observers.ts';
 
 const ADDRESSES = '10.213.78';
 /** Sorts before the load's keys, so that no range of the load deletes a lock. */

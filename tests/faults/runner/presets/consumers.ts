@@ -5,10 +5,10 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { decodeUtf8 } from '../../../../src/base/stdx/index.js';
-import { type Client, EtcdError } from '../../../../src/programs/exports/client.js';
-import type { Truth } from '../../../../src/simulation/sim/check/truth.js';
-import { eventually, REPOSITORY_ROOT } from '../../../support/harness/index.js';
+import { decodeUtf8 } from '../../../../src/base/stdx/index.ts';
+import { type Client, EtcdError } from '../../../../src/programs/exports/client.ts';
+import type { Truth } from '../../../../src/simulation/sim/check/truth.ts';
+import { eventually, REPOSITORY_ROOT } from '../../../support/harness/index.ts';
 
 const CONSUMERS_OF_A_CLIENT = 2;
 const PRODUCER_PAUSE_MS = 200;

@@ -1,7 +1,7 @@
 /** Holders of one lock. What they write under its condition must show ever greater fences, and two must never hold it. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Client, EtcdError, type Lock } from '../../../../src/programs/exports/client.js';
+import { type Client, EtcdError, type Lock } from '../../../../src/programs/exports/client.ts';
 
 export class Contenders {
   readonly #name: string;

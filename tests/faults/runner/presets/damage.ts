@@ -2,9 +2,9 @@
  * `npm run test:long -- damage`: each seed is an episode of tests/faults/damage. It needs a history that stands still while a member recovers, so
  * it brings its own writes and an exact model in place of the runner's load.
  */
-import { runEpisode, type Trial } from '../../damage/episode.js';
-import { PLACES, type Place } from '../../damage/faults.js';
-import { preset } from '../preset.js';
+import { runEpisode, type Trial } from '../../damage/episode.ts';
+import { PLACES, type Place } from '../../damage/faults.ts';
+import { preset } from '../preset.ts';
 
 const TRIALS_PER_EPISODE = 25;
 const FAILURES_MAX = 10;

@@ -1,11 +1,11 @@
 /** Connections of one client that can be cut, broken and refused, while other clients go on. */
 
-import type { ByteStream, ByteStreamHandlers } from '../../../../src/base/platform/index.js';
-import type { Client, ClientPorts } from '../../../../src/clients/client/index.js';
-import { Client as PureClient } from '../../../../src/clients/client/index.js';
-import { systemClock } from '../../../../src/host/node/clock.js';
-import { connected } from '../../../../src/host/node/net/connector.js';
-import { systemRandom } from '../../../../src/host/node/random.js';
+import type { ByteStream, ByteStreamHandlers } from '../../../../src/base/platform/index.ts';
+import type { Client, ClientPorts } from '../../../../src/clients/client/index.ts';
+import { Client as PureClient } from '../../../../src/clients/client/index.ts';
+import { systemClock } from '../../../../src/host/node/clock.ts';
+import { connected } from '../../../../src/host/node/net/connector.ts';
+import { systemRandom } from '../../../../src/host/node/random.ts';
 
 /** `silent`: nothing arrives in either direction, and neither end notices, as with a broken cable. */
 export type Mode = 'open' | 'silent' | 'refused';

@@ -1,13 +1,13 @@
 /** `npm run test:long -- kill9`: one member is killed under full load, and after each restart its stored history is read again. */
 import assert from 'node:assert/strict';
-import { Status } from '../../../../src/rpc/transport/index.js';
-import { RangeRequest } from '../../../../src/rpc/wire/index.js';
-import { eventually, MemberProcess, type Program, removeDir, sleep } from '../../../support/harness/index.js';
-import { killWhileStarting } from '../faults.js';
-import { Load } from '../load.js';
-import { preset } from '../preset.js';
-import { checkMembers, runFaults } from '../runner.js';
-import { checkLogs } from '../verdict.js';
+import { Status } from '../../../../src/rpc/transport/index.ts';
+import { RangeRequest } from '../../../../src/rpc/wire/index.ts';
+import { eventually, MemberProcess, type Program, removeDir, sleep } from '../../../support/harness/index.ts';
+import { killWhileStarting } from '../faults.ts';
+import { Load } from '../load.ts';
+import { preset } from '../preset.ts';
+import { checkMembers, runFaults } from '../runner.ts';
+import { checkLogs } from '../verdict.ts';
 
 const BAD_LOG = /"level":"(error|dpanic|panic|fatal)"|^panic:|AssertionError|unhandled|uncaught/i;
 

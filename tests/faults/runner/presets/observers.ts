@@ -1,14 +1,14 @@
 /** The client's `watch` and `follow` on all keys. Each records what it got, for a comparison with the history. */
 import assert from 'node:assert/strict';
-import { decodeUtf8 } from '../../../../src/base/stdx/index.js';
+import { decodeUtf8 } from '../../../../src/base/stdx/index.ts';
 import {
   type Client,
   CompactedError,
   type Follow,
   type Step,
-} from '../../../../src/programs/exports/client.js';
-import type { Truth } from '../../../../src/simulation/sim/check/truth.js';
-import { eventually } from '../../../support/harness/index.js';
+} from '../../../../src/programs/exports/client.ts';
+import type { Truth } from '../../../../src/simulation/sim/check/truth.ts';
+import { eventually } from '../../../support/harness/index.ts';
 
 export class WatchObserver {
   /** The changes of a revision, or the revision at which the watch went on after a compaction. */

@@ -1,14 +1,14 @@
 /** `npm run test:long -- proxy:chaos`: requests and watches through two proxies, while members and proxies are killed. */
-import { connect } from '../../../../src/programs/exports/client.js';
-import { ProxyProcess } from '../../../features/proxy/proxy-process.js';
-import { ClusterProcess, type Program, sleep } from '../../../support/harness/index.js';
-import { SHORT_ELECTIONS } from '../cluster.js';
-import { kill, pause } from '../faults.js';
-import { Load } from '../load.js';
-import { preset } from '../preset.js';
-import { type Fault, runFaults } from '../runner.js';
-import { everythingFrom } from '../watcher.js';
-import { WatchObserver } from './observers.js';
+import { connect } from '../../../../src/programs/exports/client.ts';
+import { ProxyProcess } from '../../../features/proxy/proxy-process.ts';
+import { ClusterProcess, type Program, sleep } from '../../../support/harness/index.ts';
+import { SHORT_ELECTIONS } from '../cluster.ts';
+import { kill, pause } from '../faults.ts';
+import { Load } from '../load.ts';
+import { preset } from '../preset.ts';
+import { type Fault, runFaults } from '../runner.ts';
+import { everythingFrom } from '../watcher.ts';
+import { WatchObserver } from './observers.ts';
 
 interface Proxy {
   readonly process: ProxyProcess;

@@ -1,9 +1,9 @@
 /** Restores an archive to random revisions and times, and compares the results with what the cluster had. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import type { Prng } from '../../../../src/base/stdx/index.js';
-import type { Rpcs } from '../../../../src/clients/client/index.js';
-import { NodeWorkspace } from '../../../../src/host/node/backup/workspace.js';
+import type { Prng } from '../../../../src/base/stdx/index.ts';
+import type { Rpcs } from '../../../../src/clients/client/index.ts';
+import { NodeWorkspace } from '../../../../src/host/node/backup/workspace.ts';
 import {
   type Archive,
   keysOf,
@@ -15,9 +15,9 @@ import {
   summarizeAll,
   type Target,
   verifyTimeline,
-} from '../../../../src/member/backup/index.js';
-import type { HashKVResponse } from '../../../../src/rpc/wire/index.js';
-import type { Truth } from '../../../../src/simulation/sim/check/truth.js';
+} from '../../../../src/member/backup/index.ts';
+import type { HashKVResponse } from '../../../../src/rpc/wire/index.ts';
+import type { Truth } from '../../../../src/simulation/sim/check/truth.ts';
 import {
   ALL_KEYS,
   clientOf,
@@ -25,7 +25,7 @@ import {
   lineOf,
   restoreFlagsOf,
   succeeds,
-} from '../../../features/backup/support.js';
+} from '../../../features/backup/support.ts';
 import {
   eventually,
   findEtcdProgram,
@@ -34,8 +34,8 @@ import {
   removeDir,
   runCommand,
   tempDir,
-} from '../../../support/harness/index.js';
-import type { Load } from '../load.js';
+} from '../../../support/harness/index.ts';
+import type { Load } from '../load.ts';
 
 const PRECISION_MS = 1000;
 

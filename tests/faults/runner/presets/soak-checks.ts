@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { summarizeAll } from '../../../../src/member/backup/index.js';
-import type { Client } from '../../../../src/programs/exports/client.js';
-import { archiveAt, archived, succeeds } from '../../../features/backup/support.js';
-import { eventually } from '../../../support/harness/index.js';
+import { summarizeAll } from '../../../../src/member/backup/index.ts';
+import type { Client } from '../../../../src/programs/exports/client.ts';
+import { archiveAt, archived, succeeds } from '../../../features/backup/support.ts';
+import { eventually } from '../../../support/harness/index.ts';
 
 /** The retention and the interval of the bases are three minutes together, and a restart can delay a deletion. */
 const ARCHIVE_MS_MAX = 8 * 60_000;

@@ -1,8 +1,8 @@
 /** A steady load like that of a Kubernetes API server, with clients that come and go. It keeps no history, so it can run for days. */
 import assert from 'node:assert/strict';
-import type { Prng } from '../../../../src/base/stdx/index.js';
-import { type Client, EtcdError } from '../../../../src/programs/exports/client.js';
-import { eventually, sleep } from '../../../support/harness/index.js';
+import type { Prng } from '../../../../src/base/stdx/index.ts';
+import { type Client, EtcdError } from '../../../../src/programs/exports/client.ts';
+import { eventually, sleep } from '../../../support/harness/index.ts';
 
 const PODS = '/registry/pods/';
 const WRITERS = 10;

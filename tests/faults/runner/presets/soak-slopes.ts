@@ -1,6 +1,6 @@
 /** Judges the slopes of the member that a soak never restarts. A slow leak stays below any bound for hours. */
-import type { Measure, Reading } from '../../slopes/reading.js';
-import { slopeOf } from '../../slopes/slope.js';
+import type { Measure, Reading } from '../../slopes/reading.ts';
+import { slopeOf } from '../../slopes/slope.ts';
 
 const [KIB, MIB] = [2 ** 10, 2 ** 20];
 export const READING_MS = 15_000;

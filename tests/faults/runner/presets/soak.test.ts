@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judge } from './soak.js';
-import { judgeSlopes, READING_MS } from './soak-slopes.js';
+import { judge } from './soak.ts';
+import { judgeSlopes, READING_MS } from './soak-slopes.ts';
 
 test('a soak fails for a peak above its bound, except during the warm-up', () => {
   const line = (name: string, ...values: number[]) => ({

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Panel, plot } from '../../../../bench/plot.js';
-import { memoryOf } from '../../../../bench/process-usage.js';
-import { Prng } from '../../../../src/base/stdx/index.js';
-import { connect } from '../../../../src/programs/exports/client.js';
+import { type Panel, plot } from '../../../../bench/plot.ts';
+import { memoryOf } from '../../../../bench/process-usage.ts';
+import { Prng } from '../../../../src/base/stdx/index.ts';
+import { connect } from '../../../../src/programs/exports/client.ts';
 import {
   ClusterProcess,
   type MemberProcess,
@@ -13,14 +13,14 @@ import {
   sleep,
   TestAuthority,
   tempDir,
-} from '../../../support/harness/index.js';
-import { probeEnv, probeObstacle, type Reading, takeReading } from '../../slopes/reading.js';
-import { BAD_LOG } from '../cluster.js';
-import { preset } from '../preset.js';
-import { checkLogs } from '../verdict.js';
-import { checkFeatures, verifyBackup } from './soak-checks.js';
-import { SoakLoad } from './soak-load.js';
-import { judgeSlopes, READING_MS, WARM_UP_UPDATES } from './soak-slopes.js';
+} from '../../../support/harness/index.ts';
+import { probeEnv, probeObstacle, type Reading, takeReading } from '../../slopes/reading.ts';
+import { BAD_LOG } from '../cluster.ts';
+import { preset } from '../preset.ts';
+import { checkLogs } from '../verdict.ts';
+import { checkFeatures, verifyBackup } from './soak-checks.ts';
+import { SoakLoad } from './soak-load.ts';
+import { judgeSlopes, READING_MS, WARM_UP_UPDATES } from './soak-slopes.ts';
 
 const MIB = 2 ** 20;
 const MINUTE_MS = 60_000;

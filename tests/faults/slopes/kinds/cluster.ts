@@ -1,8 +1,8 @@
 /** Requests that a follower forwards, and changes of the cluster. */
 import assert from 'node:assert/strict';
-import { eventually, freePort } from '../../../support/harness/index.js';
-import type { Kind, Workload } from '../kind.js';
-import type { Setup, Site } from '../site.js';
+import { eventually, freePort } from '../../../support/harness/index.ts';
+import type { Kind, Workload } from '../kind.ts';
+import type { Setup, Site } from '../site.ts';
 
 const setup: Setup = { size: 3, tls: ['peers'], flags: () => ['--strict-reconfig-check=false'] };
 const YEAR_SECONDS = 365 * 86_400;

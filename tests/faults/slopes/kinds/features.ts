@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { encode, eventually, RawClient, sleep, tempDir } from '../../../support/harness/index.js';
-import { type Kind, repeat, type Workload } from '../kind.js';
-import { ROOT, type Setup, type Site } from '../site.js';
+import { encode, eventually, RawClient, sleep, tempDir } from '../../../support/harness/index.ts';
+import { type Kind, repeat, type Workload } from '../kind.ts';
+import { ROOT, type Setup, type Site } from '../site.ts';
 
 /** Tokens are live data until they expire. */
 const TOKEN_SECONDS = 2;

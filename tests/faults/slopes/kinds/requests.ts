@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:http2';
-import { encode, eventually, httpGet, WAIT_TIMEOUT_MS } from '../../../support/harness/index.js';
-import { type Kind, repeat, type Workload } from '../kind.js';
-import type { Setup, Site } from '../site.js';
+import { encode, eventually, httpGet, WAIT_TIMEOUT_MS } from '../../../support/harness/index.ts';
+import { type Kind, repeat, type Workload } from '../kind.ts';
+import type { Setup, Site } from '../site.ts';
 
 const setup: Setup = { size: 1 };
 const LARGE = 'v'.repeat(600_000);
@@ -155,5 +155,5 @@ export const REQUEST_KINDS: readonly Kind[] = [
     shortEvents: 50,
     prepare: commits,
   },
-  { name: 'days', setup: { size: 1, preloads: ['clock-jumps.js'] }, events: 50, prepare: days },
+  { name: 'days', setup: { size: 1, preloads: ['clock-jumps.ts'] }, events: 50, prepare: days },
 ];

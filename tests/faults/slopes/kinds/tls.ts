@@ -6,12 +6,12 @@ import { utimesSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { connect as connectTls, TLSSocket } from 'node:tls';
-import { type ProxyKind, ProxyProcess } from '../../../features/proxy/proxy-process.js';
-import { eventually, freePort, TcpRelay, WAIT_TIMEOUT_MS } from '../../../support/harness/index.js';
-import { type Chain, contextOf, makeChain, visit } from '../chains.js';
-import { type Kind, repeat, type Workload } from '../kind.js';
-import { probeEnv } from '../reading.js';
-import type { Setup, Site } from '../site.js';
+import { type ProxyKind, ProxyProcess } from '../../../features/proxy/proxy-process.ts';
+import { eventually, freePort, TcpRelay, WAIT_TIMEOUT_MS } from '../../../support/harness/index.ts';
+import { type Chain, contextOf, makeChain, visit } from '../chains.ts';
+import { type Kind, repeat, type Workload } from '../kind.ts';
+import { probeEnv } from '../reading.ts';
+import type { Setup, Site } from '../site.ts';
 
 const setup: Setup = { size: 1, tls: ['clients', 'peers'] };
 const inTime = () => ({ signal: AbortSignal.timeout(WAIT_TIMEOUT_MS) });
@@ -89,7 +89,7 @@ async function dials(site: Site): Promise<Workload> {
 
 function clientDials(site: Site, ca: string, outcome: RegExp): Workload {
   const words = [site.checkout, site.member.endpoint, ca, site.chain.cert, site.chain.key];
-  const child = fork(new URL('../dialling-client.js', import.meta.url), words, {
+  const child = fork(new URL('../dialling-client.ts', import.meta.url), words, {
     env: { ...process.env, ...probeEnv() },
   });
   site.defer(() => child.kill('SIGKILL'));

@@ -1,8 +1,8 @@
 /** What each recipe must guarantee, whatever happens to one of its clients. */
 import assert from 'node:assert/strict';
 import { getEventListeners } from 'node:events';
-import type { Client, HoldOptions, Lock } from '../../../../src/programs/exports/client.js';
-import { type Scenario, type Stage, TTL, tolerate } from './stage.js';
+import type { Client, HoldOptions, Lock } from '../../../../src/programs/exports/client.ts';
+import { type Scenario, type Stage, TTL, tolerate } from './stage.ts';
 
 type Held = Pick<Lock, 'isHeld' | 'fence' | 'release' | 'signal'>;
 type Acquire = (

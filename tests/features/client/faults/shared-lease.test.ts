@@ -1,8 +1,8 @@
 /** A client gives up without learning the outcome, and the retry goes through a second client with the same lease. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Client, HoldOptions, Lock } from '../../../../src/programs/exports/client.js';
-import { simulate } from '../../../../src/programs/exports/testing.js';
+import type { Client, HoldOptions, Lock } from '../../../../src/programs/exports/client.ts';
+import { simulate } from '../../../../src/programs/exports/testing.ts';
 
 const RECIPES: Record<string, (client: Client, options: HoldOptions) => Promise<Lock>> = {
   lock: (client, options) => client.lock('job', options),

@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { getEventListeners } from 'node:events';
-import { Prng } from '../../../../src/base/stdx/index.js';
-import { Client, type ClientPorts, EtcdError } from '../../../../src/clients/client/index.js';
-import { type SimulatedCluster, simulate } from '../../../../src/programs/exports/testing.js';
+import { Prng } from '../../../../src/base/stdx/index.ts';
+import { Client, type ClientPorts, EtcdError } from '../../../../src/clients/client/index.ts';
+import { type SimulatedCluster, simulate } from '../../../../src/programs/exports/testing.ts';
 
 /** Of the leases that recipes grant themselves. Faults last both shorter and longer than this. */
 export const TTL = 4;

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { diagnose, type Facts, type MemberFacts, recentActions } from '../../../../src/admin/doctor/index.js';
-import { shellWord } from '../../../../src/base/stdx/index.js';
-import type { StatusResponse } from '../../../../src/rpc/wire/index.js';
-import { factsOf, memberWith, metricsWith, NOW_MS, silentMember, statusWith } from './healthy.js';
+import { diagnose, type Facts, type MemberFacts, recentActions } from '../../../../src/admin/doctor/index.ts';
+import { shellWord } from '../../../../src/base/stdx/index.ts';
+import type { StatusResponse } from '../../../../src/rpc/wire/index.ts';
+import { factsOf, memberWith, metricsWith, NOW_MS, silentMember, statusWith } from './healthy.ts';
 
 const OTHER_HASH = { hash: 99, revision: 5000, compactRevision: 4000 };
 const FULL = { dbSize: 2 ** 31, dbSizeInUse: 2 ** 31 };

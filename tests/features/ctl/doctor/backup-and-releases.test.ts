@@ -1,8 +1,8 @@
 /** What doctor concludes from the members' reports about their backup and their releases. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { diagnose, notesOf } from '../../../../src/admin/doctor/diagnose.js';
-import { factsOf, memberWith, metricsWith } from './healthy.js';
+import { diagnose, notesOf } from '../../../../src/admin/doctor/diagnose.ts';
+import { factsOf, memberWith, metricsWith } from './healthy.ts';
 
 type Figures = Record<string, number>;
 

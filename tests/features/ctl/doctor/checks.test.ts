@@ -1,9 +1,9 @@
 /** Every trouble as the facts show it: exactly its findings come, and none in a cluster that is well. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { diagnose, notesOf } from '../../../../src/admin/doctor/diagnose.js';
-import type { Facts, MemberFacts } from '../../../../src/admin/doctor/facts.js';
-import { gapsOf } from '../../../../src/programs/ctl/doctor/report.js';
+import { diagnose, notesOf } from '../../../../src/admin/doctor/diagnose.ts';
+import type { Facts, MemberFacts } from '../../../../src/admin/doctor/facts.ts';
+import { gapsOf } from '../../../../src/programs/ctl/doctor/report.ts';
 import {
   endpointWith,
   factsOf,
@@ -12,7 +12,7 @@ import {
   NOW_MS,
   silentMember,
   statusWith,
-} from './healthy.js';
+} from './healthy.ts';
 
 const DAY_MS = 86_400_000;
 const [a, b, c] = [memberWith(1), memberWith(2), memberWith(3)];

@@ -1,10 +1,10 @@
 /** The findings that come from what members say of their own condition. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { pictureOf } from '../../../../src/admin/console/picture.js';
-import { diagnose, type Facts, type MemberFacts } from '../../../../src/admin/doctor/index.js';
-import { asCondition, MemberCondition } from '../../../../src/rpc/wire/index.js';
-import { endpointWith, factsOf, memberWith, metricsWith, NOW_MS, silentMember } from './healthy.js';
+import { pictureOf } from '../../../../src/admin/console/picture.ts';
+import { diagnose, type Facts, type MemberFacts } from '../../../../src/admin/doctor/index.ts';
+import { asCondition, MemberCondition } from '../../../../src/rpc/wire/index.ts';
+import { endpointWith, factsOf, memberWith, metricsWith, NOW_MS, silentMember } from './healthy.ts';
 
 type Changes = Partial<MemberCondition>;
 

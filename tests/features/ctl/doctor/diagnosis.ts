@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { openDatabase } from '../../../../src/host/data-dir/database.js';
-import { runCtl } from '../../../../src/programs/ctl/run-ctl.js';
-import { Terminal } from '../../../../src/programs/ctl/terminal.js';
-import { eventually, type MemberProcess } from '../../../support/harness/index.js';
+import { openDatabase } from '../../../../src/host/data-dir/database.ts';
+import { runCtl } from '../../../../src/programs/ctl/run-ctl.ts';
+import { Terminal } from '../../../../src/programs/ctl/terminal.ts';
+import { eventually, type MemberProcess } from '../../../support/harness/index.ts';
 
 export interface Diagnosis {
   readonly code: number;

@@ -1,12 +1,12 @@
 /** What doctor and the console conclude when no majority responds, and what the console calls a cluster. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clusterNameOf, Identity } from '../../../../src/admin/console/identity.js';
-import { pictureOf } from '../../../../src/admin/console/picture.js';
-import { withoutLogin } from '../../../../src/admin/doctor/checks/majority.js';
-import type { EndpointFacts, MemberFacts } from '../../../../src/admin/doctor/facts.js';
-import { Metrics } from '../../../../src/admin/doctor/index.js';
-import { endpointWith, factsOf, memberWith, metricsWith, silentMember, statusWith } from './healthy.js';
+import { clusterNameOf, Identity } from '../../../../src/admin/console/identity.ts';
+import { pictureOf } from '../../../../src/admin/console/picture.ts';
+import { withoutLogin } from '../../../../src/admin/doctor/checks/majority.ts';
+import type { EndpointFacts, MemberFacts } from '../../../../src/admin/doctor/facts.ts';
+import { Metrics } from '../../../../src/admin/doctor/index.ts';
+import { endpointWith, factsOf, memberWith, metricsWith, silentMember, statusWith } from './healthy.ts';
 
 const survivor = memberWith(1, { status: statusWith(1n, { leader: 0n }) });
 

@@ -1,10 +1,10 @@
 /** What doctor does not warn of, because it cannot know it or because it is over. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { diagnose, notesOf } from '../../../../src/admin/doctor/diagnose.js';
-import type { Facts, MemberFacts } from '../../../../src/admin/doctor/facts.js';
-import { gapsOf } from '../../../../src/programs/ctl/doctor/report.js';
-import { factsOf, memberWith, metricsWith } from './healthy.js';
+import { diagnose, notesOf } from '../../../../src/admin/doctor/diagnose.ts';
+import type { Facts, MemberFacts } from '../../../../src/admin/doctor/facts.ts';
+import { gapsOf } from '../../../../src/programs/ctl/doctor/report.ts';
+import { factsOf, memberWith, metricsWith } from './healthy.ts';
 
 const withC = (changes: Partial<MemberFacts>): Facts =>
   factsOf([memberWith(1), memberWith(2), memberWith(3, changes)]);

@@ -1,7 +1,7 @@
 /** The facts of a cluster that has nothing wrong, to be changed by one thing at a time. */
-import type { EndpointFacts, Facts, MemberFacts } from '../../../../src/admin/doctor/facts.js';
-import { Metrics } from '../../../../src/admin/doctor/metrics/metrics.js';
-import { ResponseHeader, StatusResponse } from '../../../../src/rpc/wire/index.js';
+import type { EndpointFacts, Facts, MemberFacts } from '../../../../src/admin/doctor/facts.ts';
+import { Metrics } from '../../../../src/admin/doctor/metrics/metrics.ts';
+import { ResponseHeader, StatusResponse } from '../../../../src/rpc/wire/index.ts';
 
 export const NOW_MS = Date.parse('2030-06-01T12:00:00Z');
 const DAY_SECONDS = 86_400;

@@ -1,11 +1,11 @@
 /** Faults that leave every member running and connected. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { pictureOf, rowOf } from '../../../../src/admin/console/picture.js';
-import { diagnose, type Facts, type MemberFacts } from '../../../../src/admin/doctor/index.js';
-import { assess } from '../../../../src/programs/ctl/preflight/assess.js';
-import { MemberCondition } from '../../../../src/rpc/wire/index.js';
-import { endpointWith, factsOf, memberWith, metricsWith, silentMember } from './healthy.js';
+import { pictureOf, rowOf } from '../../../../src/admin/console/picture.ts';
+import { diagnose, type Facts, type MemberFacts } from '../../../../src/admin/doctor/index.ts';
+import { assess } from '../../../../src/programs/ctl/preflight/assess.ts';
+import { MemberCondition } from '../../../../src/rpc/wire/index.ts';
+import { endpointWith, factsOf, memberWith, metricsWith, silentMember } from './healthy.ts';
 
 const [a, b, c, d, e] = [1, 2, 3, 4, 5].map((id) => memberWith(id));
 

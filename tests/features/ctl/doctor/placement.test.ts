@@ -1,10 +1,10 @@
 /** `doctor` says why the voter with the highest priority does not lead. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { diagnose } from '../../../../src/admin/doctor/diagnose.js';
-import { STAY_REASONS } from '../../../../src/member/server/index.js';
-import { FINDINGS } from '../../../../web/console/texts/findings.js';
-import { factsOf, memberWith, metricsWith } from './healthy.js';
+import { diagnose } from '../../../../src/admin/doctor/diagnose.ts';
+import { STAY_REASONS } from '../../../../src/member/server/index.ts';
+import { FINDINGS } from '../../../../web/console/texts/findings.ts';
+import { factsOf, memberWith, metricsWith } from './healthy.ts';
 
 /** Member a leads. Without a reason, it reports neither priorities nor a reason. */
 function findingsOf(priorities: readonly number[], reason: string | undefined) {

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { connect } from '../../../../src/programs/exports/client.js';
-import { AlarmAction, AlarmType } from '../../../../src/rpc/wire/index.js';
+import { connect } from '../../../../src/programs/exports/client.ts';
+import { AlarmAction, AlarmType } from '../../../../src/rpc/wire/index.ts';
 import {
   ClusterProcess,
   eventually,
@@ -15,8 +15,8 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
-} from '../../../support/harness/index.js';
-import { codesOf, doctor, falsifyValue, run, untilFound } from './diagnosis.js';
+} from '../../../support/harness/index.ts';
+import { codesOf, doctor, falsifyValue, run, untilFound } from './diagnosis.ts';
 
 const FAST = ['--heartbeat-interval=50', '--election-timeout=500', '--bcrypt-cost=4'];
 const QUOTA = '--quota-backend-bytes=4000000';

@@ -1,10 +1,10 @@
 /** What doctor and the preflight make of the sizes that each kind of member reports. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { diagnose, notesOf } from '../../../../src/admin/doctor/diagnose.js';
-import type { Facts } from '../../../../src/admin/doctor/facts.js';
-import { assess } from '../../../../src/programs/ctl/preflight/assess.js';
-import { factsOf, memberWith, metricsWith, NOW_MS, statusWith } from './healthy.js';
+import { diagnose, notesOf } from '../../../../src/admin/doctor/diagnose.ts';
+import type { Facts } from '../../../../src/admin/doctor/facts.ts';
+import { assess } from '../../../../src/programs/ctl/preflight/assess.ts';
+import { factsOf, memberWith, metricsWith, NOW_MS, statusWith } from './healthy.ts';
 
 const QUOTA = 1e9;
 const ETCD = {};

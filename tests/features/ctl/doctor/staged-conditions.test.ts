@@ -1,9 +1,9 @@
 /** The conditions of real members, from their own client ports and through their peers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually, freePort, httpGet, skipWithoutServer } from '../../../support/harness/index.js';
-import { loseDisk, prepare } from '../../e2e/autopilot-support.js';
-import { codesOf, doctor, run, untilFound } from './diagnosis.js';
+import { eventually, freePort, httpGet, skipWithoutServer } from '../../../support/harness/index.ts';
+import { loseDisk, prepare } from '../../e2e/autopilot-support.ts';
+import { codesOf, doctor, run, untilFound } from './diagnosis.ts';
 
 const skip = skipWithoutServer('quoin');
 

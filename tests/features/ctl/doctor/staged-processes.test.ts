@@ -11,8 +11,8 @@ import {
   metricSum,
   parseMetrics,
   skipWithoutServer,
-} from '../../../support/harness/index.js';
-import { doctor, falsifyValue, run, untilFound } from './diagnosis.js';
+} from '../../../support/harness/index.ts';
+import { doctor, falsifyValue, run, untilFound } from './diagnosis.ts';
 
 const skip = skipWithoutServer('quoin');
 

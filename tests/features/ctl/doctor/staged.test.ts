@@ -2,16 +2,16 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { connect } from '../../../../src/programs/exports/client.js';
+import { connect } from '../../../../src/programs/exports/client.ts';
 import {
   type RunningServer,
   type ServerOptions,
   startServer,
-} from '../../../../src/programs/exports/server.js';
-import { AlarmAction, AlarmType } from '../../../../src/rpc/wire/index.js';
-import { eventually, freePort, TcpRelay, TestAuthority } from '../../../support/harness/index.js';
-import { ClosedPort } from '../closed-port.js';
-import { codesOf, type Diagnosis, doctor, run, untilFound } from './diagnosis.js';
+} from '../../../../src/programs/exports/server.ts';
+import { AlarmAction, AlarmType } from '../../../../src/rpc/wire/index.ts';
+import { eventually, freePort, TcpRelay, TestAuthority } from '../../../support/harness/index.ts';
+import { ClosedPort } from '../closed-port.ts';
+import { codesOf, type Diagnosis, doctor, run, untilFound } from './diagnosis.ts';
 
 const MEMORY: ServerOptions = { memory: true };
 

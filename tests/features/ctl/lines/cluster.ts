@@ -1,4 +1,4 @@
-import type { Script } from '../script.js';
+import type { Script } from '../script.ts';
 
 /** Leases, members, endpoints and upkeep. */
 export const CLUSTER: Script = {

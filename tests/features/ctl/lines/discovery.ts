@@ -1,4 +1,4 @@
-import type { LineOptions, Script } from '../script.js';
+import type { LineOptions, Script } from '../script.ts';
 
 /** No flag names endpoints: DNS does. */
 const found = (line: string, env: LineOptions['env'] = {}): LineOptions => ({

@@ -1,4 +1,4 @@
-import type { Script } from '../script.js';
+import type { Script } from '../script.ts';
 
 /** Commands on files that etcdctl 3.5 still has. */
 export const FILES: Script = {

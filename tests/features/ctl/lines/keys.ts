@@ -1,4 +1,4 @@
-import type { Script } from '../script.js';
+import type { Script } from '../script.ts';
 
 /** Keys: reading, writing, deleting, transactions, watches, compaction. */
 export const KEYS: Script = {

@@ -1,4 +1,4 @@
-import type { Script } from '../script.js';
+import type { Script } from '../script.ts';
 
 const FILES = '--cacert=$CA --cert=$CERT --key=$KEY';
 const VARIABLES = { ETCDCTL_CACERT: '$CA', ETCDCTL_CERT: '$CERT', ETCDCTL_KEY: '$KEY' };

@@ -1,4 +1,4 @@
-import type { Script } from '../script.js';
+import type { Script } from '../script.ts';
 
 /** Commands that take more than one member. */
 export const SEVERAL: Script = {

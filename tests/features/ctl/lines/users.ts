@@ -1,4 +1,4 @@
-import type { Script } from '../script.js';
+import type { Script } from '../script.ts';
 
 /** Users, roles, and a cluster that asks for them. */
 export const USERS: Script = {

@@ -1,4 +1,4 @@
-import type { Script } from '../script.js';
+import type { Script } from '../script.ts';
 
 /** Commands that go on until they are interrupted, run other programs, or take lines as they are typed. */
 export const WAITING: Script = {

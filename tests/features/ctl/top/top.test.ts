@@ -5,18 +5,18 @@ import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import type { WriteStream } from 'node:tty';
-import { Metrics } from '../../../../src/admin/doctor/metrics/metrics.js';
-import { prefixOf } from '../../../../src/admin/inspect/index.js';
-import { runCtl } from '../../../../src/programs/ctl/run-ctl.js';
-import { Terminal } from '../../../../src/programs/ctl/terminal.js';
-import { fit } from '../../../../src/programs/ctl/top/layout.js';
-import { ratesBetween } from '../../../../src/programs/ctl/top/rates.js';
-import type { Sample } from '../../../../src/programs/ctl/top/sample.js';
-import { Screen } from '../../../../src/programs/ctl/top/screen.js';
-import { frameLines } from '../../../../src/programs/ctl/top/view.js';
-import { connect } from '../../../../src/programs/exports/client.js';
-import { startServer } from '../../../../src/programs/exports/server.js';
-import { statusWith } from '../doctor/healthy.js';
+import { Metrics } from '../../../../src/admin/doctor/metrics/metrics.ts';
+import { prefixOf } from '../../../../src/admin/inspect/index.ts';
+import { runCtl } from '../../../../src/programs/ctl/run-ctl.ts';
+import { Terminal } from '../../../../src/programs/ctl/terminal.ts';
+import { fit } from '../../../../src/programs/ctl/top/layout.ts';
+import { ratesBetween } from '../../../../src/programs/ctl/top/rates.ts';
+import type { Sample } from '../../../../src/programs/ctl/top/sample.ts';
+import { Screen } from '../../../../src/programs/ctl/top/screen.ts';
+import { frameLines } from '../../../../src/programs/ctl/top/view.ts';
+import { connect } from '../../../../src/programs/exports/client.ts';
+import { startServer } from '../../../../src/programs/exports/server.ts';
+import { statusWith } from '../doctor/healthy.ts';
 
 function sampleAt(seconds: number, puts: number, failed: number, startedAt = 1): Sample {
   const metrics = new Metrics(

@@ -1,9 +1,9 @@
 /** Restores from one moment of the archive in many ways, and compares each result with the model. */
-import { demand } from '../../../../src/simulation/sim/violation.js';
-import { ancestorOf, type History, periodAround, type State, stateText } from './model.js';
-import { orRefusal, Reader, type Summary, type Target } from './product.js';
-import { bordersUnseenStep, hasLoneStepBack, isPlainTime, timeProblem } from './time-check.js';
-import { EPOCH_MS, type World } from './world.js';
+import { demand } from '../../../../src/simulation/sim/violation.ts';
+import { ancestorOf, type History, periodAround, type State, stateText } from './model.ts';
+import { orRefusal, Reader, type Summary, type Target } from './product.ts';
+import { bordersUnseenStep, hasLoneStepBack, isPlainTime, timeProblem } from './time-check.ts';
+import { EPOCH_MS, type World } from './world.ts';
 
 /** A member does not notice a smaller step of its clock, and times are no more exact. */
 const SLACK_MS = 2000;

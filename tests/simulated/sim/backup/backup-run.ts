@@ -1,16 +1,16 @@
 /** One simulation of a continuous backup: incidents with audits between them, and then a calm in which all must heal. */
-import type { SimulationResult } from '../../../../src/simulation/sim/index.js';
-import { demand, Violation } from '../../../../src/simulation/sim/violation.js';
-import { environment } from '../environment.js';
-import { Auditor, covers, type Listed } from './audit.js';
-import type { BackupCluster } from './cluster.js';
-import { EXEMPTIONS } from './exemptions.js';
-import { isUndecidable } from './fork-check.js';
-import { Incidents } from './incidents.js';
-import { type State, stateText } from './model.js';
-import type { Incident, Plan } from './plan.js';
-import { isForked, orRefusal, reportsFork, Standby } from './product.js';
-import { EPOCH_MS, World } from './world.js';
+import type { SimulationResult } from '../../../../src/simulation/sim/index.ts';
+import { demand, Violation } from '../../../../src/simulation/sim/violation.ts';
+import { environment } from '../environment.ts';
+import { Auditor, covers, type Listed } from './audit.ts';
+import type { BackupCluster } from './cluster.ts';
+import { EXEMPTIONS } from './exemptions.ts';
+import { isUndecidable } from './fork-check.ts';
+import { Incidents } from './incidents.ts';
+import { type State, stateText } from './model.ts';
+import type { Incident, Plan } from './plan.ts';
+import { isForked, orRefusal, reportsFork, Standby } from './product.ts';
+import { EPOCH_MS, World } from './world.ts';
 
 /** A long run has a tenth as many. This many means an endless exchange. */
 const EVENTS_MAX = 1_000_000;

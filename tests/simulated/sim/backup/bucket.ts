@@ -1,13 +1,13 @@
 /** An object store in memory, whose requests take simulated time, fail and stall. */
 
-import type { Prng } from '../../../../src/base/stdx/index.js';
+import type { Prng } from '../../../../src/base/stdx/index.ts';
 import {
   BackupError,
   type ObjectStore,
   RefusedError,
   type StoredObject,
-} from '../../../../src/member/backup/index.js';
-import type { EventQueue } from '../../../../src/simulation/sim/index.js';
+} from '../../../../src/member/backup/index.ts';
+import type { EventQueue } from '../../../../src/simulation/sim/index.ts';
 
 const STALL_MS_MAX = 15_000;
 

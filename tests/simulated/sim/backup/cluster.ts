@@ -1,31 +1,31 @@
 /** The machines of one history and its client. Each cluster has its own network, so copies can keep their addresses. */
-import type { BackupSettings } from '../../../../src/member/backup/index.js';
-import { firstStart, raisedTerm, restoredLogStart } from '../../../../src/member/lifecycle/index.js';
-import { CompactionRequest } from '../../../../src/rpc/wire/index.js';
-import { checkBackend } from '../../../../src/simulation/sim/check/check-backend.js';
+import type { BackupSettings } from '../../../../src/member/backup/index.ts';
+import { firstStart, raisedTerm, restoredLogStart } from '../../../../src/member/lifecycle/index.ts';
+import { CompactionRequest } from '../../../../src/rpc/wire/index.ts';
+import { checkBackend } from '../../../../src/simulation/sim/check/check-backend.ts';
 import {
   type FirstStart,
   type HostParts,
   SimHost,
   SimNetwork,
-} from '../../../../src/simulation/sim/index.js';
-import { DATA_DIR } from '../../../../src/simulation/sim/member-process.js';
-import { urlOf } from '../../../../src/simulation/sim/mistakes/site.js';
-import { type MemberTuning, TINY_SEGMENTS } from '../../../../src/simulation/sim/options.js';
-import { KV_METHODS } from '../../../../src/simulation/sim/workload/kv-call.js';
-import { raiseRevision, writeAgreement, writeMembership } from '../../../../src/store/formats/index.js';
+} from '../../../../src/simulation/sim/index.ts';
+import { DATA_DIR } from '../../../../src/simulation/sim/member-process.ts';
+import { urlOf } from '../../../../src/simulation/sim/mistakes/site.ts';
+import { type MemberTuning, TINY_SEGMENTS } from '../../../../src/simulation/sim/options.ts';
+import { KV_METHODS } from '../../../../src/simulation/sim/workload/kv-call.ts';
+import { raiseRevision, writeAgreement, writeMembership } from '../../../../src/store/formats/index.ts';
 import {
   CRC32C,
   MemoryDisk,
   openDataDir,
   VerifiedBackend,
   Wal,
-} from '../../../../src/store/storage/index.js';
-import { environment } from '../environment.js';
-import { type Image, Machine } from './machine.js';
-import type { History } from './model.js';
-import { reportsForeignArchive, type Seedling } from './product.js';
-import type { World } from './world.js';
+} from '../../../../src/store/storage/index.ts';
+import { environment } from '../environment.ts';
+import { type Image, Machine } from './machine.ts';
+import type { History } from './model.ts';
+import { reportsForeignArchive, type Seedling } from './product.ts';
+import type { World } from './world.ts';
 
 const { sha1 } = environment;
 

@@ -1,6 +1,6 @@
 /** The forks in which the archive cannot tell a standby where production is. */
-import type { History, State } from './model.js';
-import type { World } from './world.js';
+import type { History, State } from './model.ts';
+import type { World } from './world.ts';
 
 const descendsFrom = (history: History | undefined, ancestor: History): boolean =>
   history !== undefined && (history === ancestor || descendsFrom(history.parent, ancestor));

@@ -1,12 +1,12 @@
 /** What happens to the clusters and their bucket. Each incident resolves when it is over. */
-import { stallDisks } from '../../../../src/simulation/sim/nemesis/stall-nemesis.js';
-import { demand } from '../../../../src/simulation/sim/violation.js';
-import type { Auditor } from './audit.js';
-import { BackupCluster, lacksLineage } from './cluster.js';
-import { History, type State } from './model.js';
-import type { Incident } from './plan.js';
-import { orRefusal, Reader, type Target } from './product.js';
-import { EPOCH_MS, type World } from './world.js';
+import { stallDisks } from '../../../../src/simulation/sim/nemesis/stall-nemesis.ts';
+import { demand } from '../../../../src/simulation/sim/violation.ts';
+import type { Auditor } from './audit.ts';
+import { BackupCluster, lacksLineage } from './cluster.ts';
+import { History, type State } from './model.ts';
+import type { Incident } from './plan.ts';
+import { orRefusal, Reader, type Target } from './product.ts';
+import { EPOCH_MS, type World } from './world.ts';
 
 const STEPS_MS = [4000, 12_000, 40_000, 600_000, 86_400_000, 365 * 86_400_000];
 const ENDS = ['stop', 'kill', 'power-failure'] as const;

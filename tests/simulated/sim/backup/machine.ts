@@ -1,12 +1,12 @@
 /** A simulated machine whose member runs a backup. */
-import type { LogSink } from '../../../../src/base/platform/index.js';
-import type { Member } from '../../../../src/member/server/index.js';
-import type { Death, SimHost } from '../../../../src/simulation/sim/index.js';
-import type { Volume } from '../../../../src/simulation/sim/memory-copies.js';
-import { Violation } from '../../../../src/simulation/sim/violation.js';
-import type { BackupCluster } from './cluster.js';
-import { type Notes, openUploader, type Uploader, verify } from './product.js';
-import type { ClockError, World } from './world.js';
+import type { LogSink } from '../../../../src/base/platform/index.ts';
+import type { Member } from '../../../../src/member/server/index.ts';
+import type { Death, SimHost } from '../../../../src/simulation/sim/index.ts';
+import type { Volume } from '../../../../src/simulation/sim/memory-copies.ts';
+import { Violation } from '../../../../src/simulation/sim/violation.ts';
+import type { BackupCluster } from './cluster.ts';
+import { type Notes, openUploader, type Uploader, verify } from './product.ts';
+import type { ClockError, World } from './world.ts';
 
 export interface Image {
   readonly volume: Volume;

@@ -3,16 +3,16 @@
  * any store names the state that it claims to be, and a mixture of two histories equals none.
  */
 
-import { decodeUtf8, encodeUtf8, must, type Prng } from '../../../../src/base/stdx/index.js';
+import { decodeUtf8, encodeUtf8, must, type Prng } from '../../../../src/base/stdx/index.ts';
 import {
   DeleteRangeRequest,
   type KeyValue,
   PutRequest,
   RequestOp,
   TxnRequest,
-} from '../../../../src/rpc/wire/index.js';
-import { demand } from '../../../../src/simulation/sim/violation.js';
-import type { Store } from '../../../../src/store/mvcc/index.js';
+} from '../../../../src/rpc/wire/index.ts';
+import { demand } from '../../../../src/simulation/sim/violation.ts';
+import type { Store } from '../../../../src/store/mvcc/index.ts';
 
 const LAST = 'last';
 const LAST_KEY = encodeUtf8(LAST);

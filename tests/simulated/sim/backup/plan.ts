@@ -1,8 +1,8 @@
 /** What a seed decides before a run with a backup begins. */
 
-import type { Prng } from '../../../../src/base/stdx/index.js';
-import type { BackupSettings } from '../../../../src/member/backup/index.js';
-import type { BucketFaults } from './bucket.js';
+import type { Prng } from '../../../../src/base/stdx/index.ts';
+import type { BackupSettings } from '../../../../src/member/backup/index.ts';
+import type { BucketFaults } from './bucket.ts';
 
 export type Incident =
   | 'outage'

@@ -1,7 +1,7 @@
 /** Every call into `src/member/backup`, wired as `src/host/embed/backup` wires it, on ports in memory. */
 import { createHash } from 'node:crypto';
-import type { Clock, LogSink, Random } from '../../../../src/base/platform/index.js';
-import { concatBytes, encodeUtf8 } from '../../../../src/base/stdx/index.js';
+import type { Clock, LogSink, Random } from '../../../../src/base/platform/index.ts';
+import { concatBytes, encodeUtf8 } from '../../../../src/base/stdx/index.ts';
 import {
   Archive,
   BackupError,
@@ -25,13 +25,13 @@ import {
   Uploader,
   verifyTimeline,
   type Workspace,
-} from '../../../../src/member/backup/index.js';
-import type { Member } from '../../../../src/member/server/index.js';
-import { bytesSource } from '../../../../src/store/bolt/index.js';
-import type { Store } from '../../../../src/store/mvcc/index.js';
-import { CRC32C, MemoryBackend, VerifiedBackend } from '../../../../src/store/storage/index.js';
+} from '../../../../src/member/backup/index.ts';
+import type { Member } from '../../../../src/member/server/index.ts';
+import { bytesSource } from '../../../../src/store/bolt/index.ts';
+import type { Store } from '../../../../src/store/mvcc/index.ts';
+import { CRC32C, MemoryBackend, VerifiedBackend } from '../../../../src/store/storage/index.ts';
 
-export { isForked } from '../../../../src/member/backup/index.js';
+export { isForked } from '../../../../src/member/backup/index.ts';
 export type { Summary, Target, Uploader };
 
 /** The bucket damages nothing, so objects need no checksum. */

@@ -1,7 +1,7 @@
 /** What a restore to a time may give. Times are simulated ones, which are true. */
-import { type History, type Period, type State, stateText } from './model.js';
-import type { Summary } from './product.js';
-import type { ClockError, World } from './world.js';
+import { type History, type Period, type State, stateText } from './model.ts';
+import type { Summary } from './product.ts';
+import type { ClockError, World } from './world.ts';
 
 const PRECISION_MS = 1000;
 

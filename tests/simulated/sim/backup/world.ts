@@ -1,11 +1,11 @@
 /** What all parts of a run with a backup share. */
 
-import { Prng } from '../../../../src/base/stdx/index.js';
-import { EventHash, EventQueue, noFaults } from '../../../../src/simulation/sim/index.js';
-import { Bucket } from './bucket.js';
-import type { Exemption } from './exemptions.js';
-import { type History, Model } from './model.js';
-import { drawPlan, type Plan } from './plan.js';
+import { Prng } from '../../../../src/base/stdx/index.ts';
+import { EventHash, EventQueue, noFaults } from '../../../../src/simulation/sim/index.ts';
+import { Bucket } from './bucket.ts';
+import type { Exemption } from './exemptions.ts';
+import { type History, Model } from './model.ts';
+import { drawPlan, type Plan } from './plan.ts';
 
 /** What a right wall clock shows when a run begins. */
 export const EPOCH_MS = 1_700_000_000_000;

@@ -1,20 +1,20 @@
 /** A healthy cluster on a healthy network, with the means to make one thing go wrong. */
 
-import type { Prng } from '../../../../src/base/stdx/index.js';
-import { AppliedLog } from '../../../../src/simulation/sim/check/applied-log.js';
-import { ProposalCheck } from '../../../../src/simulation/sim/check/proposal-check.js';
-import { RaftTraffic } from '../../../../src/simulation/sim/check/raft-traffic.js';
-import { EventHash } from '../../../../src/simulation/sim/event-hash.js';
-import { EventQueue } from '../../../../src/simulation/sim/event-queue.js';
-import { noFaults } from '../../../../src/simulation/sim/fault-counts.js';
-import { type HostParts, SimHost, SimNetwork } from '../../../../src/simulation/sim/index.js';
-import { urlOf } from '../../../../src/simulation/sim/mistakes/site.js';
-import { drawNetwork } from '../../../../src/simulation/sim/network/options.js';
-import { drawOptions, TINY_SEGMENTS } from '../../../../src/simulation/sim/options.js';
-import type { Connection } from '../../../../src/simulation/sim/web/connection.js';
-import type { WebProcess } from '../../../../src/simulation/sim/web/connection-end.js';
-import { SimWeb } from '../../../../src/simulation/sim/web/sim-web.js';
-import { environment } from '../environment.js';
+import type { Prng } from '../../../../src/base/stdx/index.ts';
+import { AppliedLog } from '../../../../src/simulation/sim/check/applied-log.ts';
+import { ProposalCheck } from '../../../../src/simulation/sim/check/proposal-check.ts';
+import { RaftTraffic } from '../../../../src/simulation/sim/check/raft-traffic.ts';
+import { EventHash } from '../../../../src/simulation/sim/event-hash.ts';
+import { EventQueue } from '../../../../src/simulation/sim/event-queue.ts';
+import { noFaults } from '../../../../src/simulation/sim/fault-counts.ts';
+import { type HostParts, SimHost, SimNetwork } from '../../../../src/simulation/sim/index.ts';
+import { urlOf } from '../../../../src/simulation/sim/mistakes/site.ts';
+import { drawNetwork } from '../../../../src/simulation/sim/network/options.ts';
+import { drawOptions, TINY_SEGMENTS } from '../../../../src/simulation/sim/options.ts';
+import type { Connection } from '../../../../src/simulation/sim/web/connection.ts';
+import type { WebProcess } from '../../../../src/simulation/sim/web/connection-end.ts';
+import { SimWeb } from '../../../../src/simulation/sim/web/sim-web.ts';
+import { environment } from '../environment.ts';
 
 /** Has a proxy in front of each peer port, which can reset and refuse connections. */
 class ProxiedWeb extends SimWeb {

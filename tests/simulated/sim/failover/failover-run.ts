@@ -1,15 +1,15 @@
 /** One simulation of a single incident, which checks what clients notice and how often the leader changes. */
 
-import { Prng } from '../../../../src/base/stdx/index.js';
-import type { SimulationResult } from '../../../../src/simulation/sim/index.js';
-import { lastLogOf } from '../../../../src/simulation/sim/last-log.js';
-import { demand } from '../../../../src/simulation/sim/violation.js';
-import { environment } from '../environment.js';
-import { FailoverCluster } from './cluster.js';
-import { transfer } from './faults.js';
-import type { Incident } from './incident.js';
-import { INCIDENTS } from './incidents.js';
-import { Load, type Request } from './load.js';
+import { Prng } from '../../../../src/base/stdx/index.ts';
+import type { SimulationResult } from '../../../../src/simulation/sim/index.ts';
+import { lastLogOf } from '../../../../src/simulation/sim/last-log.ts';
+import { demand } from '../../../../src/simulation/sim/violation.ts';
+import { environment } from '../environment.ts';
+import { FailoverCluster } from './cluster.ts';
+import { transfer } from './faults.ts';
+import type { Incident } from './incident.ts';
+import { INCIDENTS } from './incidents.ts';
+import { Load, type Request } from './load.ts';
 
 export const INCIDENT_NAMES = Object.keys(INCIDENTS);
 /** Detection, an election, the comparison of logs, the first entry and the request itself. */

@@ -1,11 +1,11 @@
 /** The faults of which incidents are made. */
-import type { Message, RaftEvent } from '../../../../src/raft/index.js';
-import { PutRequest, RequestKind } from '../../../../src/rpc/wire/index.js';
-import type { SimHost } from '../../../../src/simulation/sim/index.js';
-import { starve } from '../../../../src/simulation/sim/nemesis/starve.js';
-import { demand } from '../../../../src/simulation/sim/violation.js';
-import { LINK_FAULTS } from '../../../../src/simulation/sim/web/link-faults.js';
-import type { FailoverCluster } from './cluster.js';
+import type { Message, RaftEvent } from '../../../../src/raft/index.ts';
+import { PutRequest, RequestKind } from '../../../../src/rpc/wire/index.ts';
+import type { SimHost } from '../../../../src/simulation/sim/index.ts';
+import { starve } from '../../../../src/simulation/sim/nemesis/starve.ts';
+import { demand } from '../../../../src/simulation/sim/violation.ts';
+import { LINK_FAULTS } from '../../../../src/simulation/sim/web/link-faults.ts';
+import type { FailoverCluster } from './cluster.ts';
 
 export interface Scene {
   readonly cluster: FailoverCluster;

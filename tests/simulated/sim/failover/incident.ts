@@ -1,6 +1,6 @@
 /** One thing that goes wrong, and what clients may notice of it. */
-import type { ClusterOptions, FailoverCluster } from './cluster.js';
-import type { Scene } from './faults.js';
+import type { ClusterOptions, FailoverCluster } from './cluster.ts';
+import type { Scene } from './faults.ts';
 
 export interface Incident {
   readonly options?: Partial<ClusterOptions>;

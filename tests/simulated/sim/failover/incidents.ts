@@ -1,8 +1,8 @@
 /** The incidents of a failover run, each with what the clients of the unaffected members may notice. */
-import type { RaftEvent } from '../../../../src/raft/index.js';
-import { urlOf } from '../../../../src/simulation/sim/mistakes/site.js';
-import { demand } from '../../../../src/simulation/sim/violation.js';
-import { Client } from '../../scenarios/client.js';
+import type { RaftEvent } from '../../../../src/raft/index.ts';
+import { urlOf } from '../../../../src/simulation/sim/mistakes/site.ts';
+import { demand } from '../../../../src/simulation/sim/violation.ts';
+import { Client } from '../../scenarios/client.ts';
 import {
   abandonPutsAt,
   deafen,
@@ -17,9 +17,9 @@ import {
   stayStarved,
   transfer,
   withholdEntries,
-} from './faults.js';
-import type { Incident } from './incident.js';
-import { LINK_INCIDENTS } from './link-incidents.js';
+} from './faults.ts';
+import type { Incident } from './incident.ts';
+import { LINK_INCIDENTS } from './link-incidents.ts';
 
 const FOR_EVER = Number.POSITIVE_INFINITY;
 /** The election timeout, a tick, and the wait for a voter that does not report. */

@@ -1,8 +1,8 @@
 /** The incidents in which one link breaks, or only seems to. No request may fail (docs/decisions/0025-a-broken-link.md). */
-import { demand } from '../../../../src/simulation/sim/violation.js';
-import { LINK_FAULTS, type LinkFault } from '../../../../src/simulation/sim/web/link-faults.js';
-import { breakLink, starveFor, transfer } from './faults.js';
-import type { Incident } from './incident.js';
+import { demand } from '../../../../src/simulation/sim/violation.ts';
+import { LINK_FAULTS, type LinkFault } from '../../../../src/simulation/sim/web/link-faults.ts';
+import { breakLink, starveFor, transfer } from './faults.ts';
+import type { Incident } from './incident.ts';
 
 /** Three heartbeat intervals of silence, one until the next tick, and one for the search. */
 const DETOUR_MS = 700;

@@ -1,15 +1,15 @@
 /** A client of one member. It starts a put, a read or a lease renewal at a steady rate, and never retries. */
 
-import { encodeUtf8 } from '../../../../src/base/stdx/index.js';
+import { encodeUtf8 } from '../../../../src/base/stdx/index.ts';
 import {
   LeaseGrantRequest,
   LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
   PutRequest,
   RangeRequest,
-} from '../../../../src/rpc/wire/index.js';
-import type { SimHost } from '../../../../src/simulation/sim/index.js';
-import type { FailoverCluster } from './cluster.js';
+} from '../../../../src/rpc/wire/index.ts';
+import type { SimHost } from '../../../../src/simulation/sim/index.ts';
+import type { FailoverCluster } from './cluster.ts';
 
 const INTERVAL_MS = 30;
 const LARGE_VALUE_BYTES = 2000;

@@ -30,9 +30,9 @@
  *
  * The leader notices an expired lease at its next tick, and revokes it with a write.
  */
-import { BATCH_PAUSE_MS } from '../../../../src/member/peer/limits.js';
-import { COMPACTION_HOLD_MS_MAX } from '../../../../src/member/server/limits.js';
-import { ELECTION_MS, HEARTBEAT_MS, type Plan } from './plan.js';
+import { BATCH_PAUSE_MS } from '../../../../src/member/peer/limits.ts';
+import { COMPACTION_HOLD_MS_MAX } from '../../../../src/member/server/limits.ts';
+import { ELECTION_MS, HEARTBEAT_MS, type Plan } from './plan.ts';
 
 export interface Bounds {
   readonly write: number;

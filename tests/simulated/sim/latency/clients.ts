@@ -1,10 +1,10 @@
 /** The clients of one member. They send at their own pace, whatever is still unanswered, and never retry. */
-import type { SimHost } from '../../../../src/simulation/sim/index.js';
-import { demand, Violation } from '../../../../src/simulation/sim/violation.js';
-import { Client } from '../../scenarios/client.js';
-import { type Bounds, boundsOf } from './bounds.js';
-import type { LatencyCluster } from './cluster.js';
-import { HEARTBEAT_MS } from './plan.js';
+import type { SimHost } from '../../../../src/simulation/sim/index.ts';
+import { demand, Violation } from '../../../../src/simulation/sim/violation.ts';
+import { Client } from '../../scenarios/client.ts';
+import { type Bounds, boundsOf } from './bounds.ts';
+import type { LatencyCluster } from './cluster.ts';
+import { HEARTBEAT_MS } from './plan.ts';
 
 /** The shortest that a member grants. */
 export const SHORT_TTL_SECONDS = 2;

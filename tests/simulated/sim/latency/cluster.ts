@@ -1,6 +1,6 @@
 /** A cluster whose disks and links are slow but healthy, apart from one stall. */
-import type { Prng } from '../../../../src/base/stdx/index.js';
-import { checkBackend } from '../../../../src/simulation/sim/check/check-backend.js';
+import type { Prng } from '../../../../src/base/stdx/index.ts';
+import { checkBackend } from '../../../../src/simulation/sim/check/check-backend.ts';
 import {
   AppliedLog,
   EventHash,
@@ -11,12 +11,12 @@ import {
   RaftTraffic,
   SimHost,
   SimNetwork,
-} from '../../../../src/simulation/sim/index.js';
-import { urlOf } from '../../../../src/simulation/sim/mistakes/site.js';
-import { drawNetwork } from '../../../../src/simulation/sim/network/options.js';
-import { SimWeb } from '../../../../src/simulation/sim/web/sim-web.js';
-import { environment } from '../environment.js';
-import { BACKEND_BATCH_MS, ELECTION_MS, HEARTBEAT_MS, type Plan } from './plan.js';
+} from '../../../../src/simulation/sim/index.ts';
+import { urlOf } from '../../../../src/simulation/sim/mistakes/site.ts';
+import { drawNetwork } from '../../../../src/simulation/sim/network/options.ts';
+import { SimWeb } from '../../../../src/simulation/sim/web/sim-web.ts';
+import { environment } from '../environment.ts';
+import { BACKEND_BATCH_MS, ELECTION_MS, HEARTBEAT_MS, type Plan } from './plan.ts';
 
 const MIB = 2 ** 20;
 /** The real memory plan of a large member, scaled down so that a small load fills the backlog. */

@@ -1,18 +1,18 @@
 /** One simulation on slow disks and links, with clients on every member. It checks how long each request takes, and who leads. */
-import { memoryPlan } from '../../../../src/base/memory/index.js';
-import { Prng } from '../../../../src/base/stdx/index.js';
-import { HANDOVER_BACKLOG_SHARE } from '../../../../src/member/server/stall/limits.js';
-import type { SimulationResult } from '../../../../src/simulation/sim/index.js';
-import { lastLogOf } from '../../../../src/simulation/sim/last-log.js';
-import { demand } from '../../../../src/simulation/sim/violation.js';
-import { PENDING_DELETES_MIN } from '../../../../src/store/mvcc/limits.js';
-import { Client } from '../../scenarios/client.js';
-import { environment } from '../environment.js';
-import { transfer } from '../failover/faults.js';
-import { boundsOf, handoverMs } from './bounds.js';
-import { Clients, type Outage, SHORT_TTL_SECONDS, type Tally } from './clients.js';
-import { LatencyCluster, SMALL_MEMORY } from './cluster.js';
-import { BACKEND_BATCH_MS, describe, drawPlan, ELECTION_MS, type Plan } from './plan.js';
+import { memoryPlan } from '../../../../src/base/memory/index.ts';
+import { Prng } from '../../../../src/base/stdx/index.ts';
+import { HANDOVER_BACKLOG_SHARE } from '../../../../src/member/server/stall/limits.ts';
+import type { SimulationResult } from '../../../../src/simulation/sim/index.ts';
+import { lastLogOf } from '../../../../src/simulation/sim/last-log.ts';
+import { demand } from '../../../../src/simulation/sim/violation.ts';
+import { PENDING_DELETES_MIN } from '../../../../src/store/mvcc/limits.ts';
+import { Client } from '../../scenarios/client.ts';
+import { environment } from '../environment.ts';
+import { transfer } from '../failover/faults.ts';
+import { boundsOf, handoverMs } from './bounds.ts';
+import { Clients, type Outage, SHORT_TTL_SECONDS, type Tally } from './clients.ts';
+import { LatencyCluster, SMALL_MEMORY } from './cluster.ts';
+import { BACKEND_BATCH_MS, describe, drawPlan, ELECTION_MS, type Plan } from './plan.ts';
 
 /** Limits the CPU time of a run. */
 const PUTS_MAX = 1200;

@@ -1,5 +1,5 @@
 /** What a seed decides about a run on slow disks and links. */
-import type { Prng } from '../../../../src/base/stdx/index.js';
+import type { Prng } from '../../../../src/base/stdx/index.ts';
 
 export const HEARTBEAT_MS = 100;
 export const ELECTION_MS = 1000;

@@ -1,9 +1,8 @@
 /** The test client against a server made of @grpc/grpc-js alone: what it shows must be what was on the wire. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import {
   Server,
   ServerCredentials,
@@ -12,7 +11,8 @@ import {
   type sendUnaryData,
   type UntypedHandleCall,
 } from '@grpc/grpc-js';
-import { connect, type TestClient } from './client.js';
+import { REPOSITORY_ROOT } from '../repository.ts';
+import { connect, type TestClient } from './client.ts';
 
 type Call = ServerUnaryCall<Buffer, Buffer>;
 
@@ -50,18 +50,12 @@ function watch(call: ServerDuplexStream<Buffer, Buffer>): void {
   call.on('end', () => call.end());
 }
 
-function repositoryRoot(): string {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (!existsSync(join(folder, 'package.json'))) folder = dirname(folder);
-  return folder;
-}
-
 describe('test client', () => {
   const server = new Server();
   let client: TestClient;
 
   before(async () => {
-    assert.ok(existsSync(join(repositoryRoot(), 'proto', 'rpc.proto')));
+    assert.ok(existsSync(join(REPOSITORY_ROOT, 'proto', 'rpc.proto')));
     server.addService(
       { put: method('/etcdserverpb.KV/Put', false), watch: method('/etcdserverpb.Watch/Watch', true) },
       { put: put as UntypedHandleCall, watch: watch as UntypedHandleCall },

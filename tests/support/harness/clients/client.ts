@@ -9,10 +9,10 @@
  *     const created = await watch.must();
  */
 import { type ChannelCredentials, Client, type ClientOptions, credentials, Metadata } from '@grpc/grpc-js';
-import * as wire from '../../../../src/rpc/wire/index.js';
-import { loadMethods, type Method } from './methods.js';
-import { fromPlain, type Init, toPlain } from './record.js';
-import { type LibraryStream, RpcStream } from './stream.js';
+import * as wire from '../../../../src/rpc/wire/index.ts';
+import { loadMethods, type Method } from './methods.ts';
+import { fromPlain, type Init, toPlain } from './record.ts';
+import { type LibraryStream, RpcStream } from './stream.ts';
 
 export interface CallOptions {
   /** Extra metadata, as `{ hasleader: 'true' }`. */

@@ -1,7 +1,7 @@
 /** Clients of the JSON gateway: one request with one answer, and one whose response is read line by line. */
 import { type Agent, type IncomingMessage, request } from 'node:http';
 import { request as requestByTls } from 'node:https';
-import { type TlsAccess, tlsOptions } from '../index.js';
+import { type TlsAccess, tlsOptions } from '../index.ts';
 
 export interface GatewayResponse {
   readonly status: number;

@@ -1,11 +1,11 @@
 /** Random messages of any type, driven by the tables, and their damaged bytes. */
-import type { Prng } from '../../../../src/base/stdx/index.js';
+import type { Prng } from '../../../../src/base/stdx/index.ts';
 import {
   Kind,
   type MessageCodec,
   type MessageField,
   type MessageType,
-} from '../../../../src/rpc/wire/index.js';
+} from '../../../../src/rpc/wire/index.ts';
 
 type Rec = Record<string, unknown>;
 

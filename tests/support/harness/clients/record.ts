@@ -2,7 +2,7 @@
  * Between the product's typed records and what @grpc/proto-loader reads and writes. Only names and number types are
  * converted here; the encoding itself is the library's, so tests talk to a server in a codec that is not ours.
  */
-import { Kind, type MessageField, MessageType } from '../../../../src/rpc/wire/index.js';
+import { Kind, type MessageField, MessageType } from '../../../../src/rpc/wire/index.ts';
 
 /** A record of which any part may be left out; bytes may be given as text. */
 export type Init<T> = T extends Uint8Array

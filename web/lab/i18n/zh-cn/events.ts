@@ -1,5 +1,5 @@
 /** The event list in Chinese. */
-import type { eventTexts as english } from '../en/events.js';
+import type { eventTexts as english } from '../en/events.ts';
 
 export const eventTexts: Record<keyof typeof english, string> = {
   'trace.started': '启动，日志到 {lastIndex}，已提交到 {commit}',

@@ -1,5 +1,5 @@
 /** The gallery in Chinese. */
-import type { galleryTexts as english } from '../en/gallery.js';
+import type { galleryTexts as english } from '../en/gallery.ts';
 
 export const galleryTexts: Record<keyof typeof english, string> = {
   'gallery.heading': '场景库',

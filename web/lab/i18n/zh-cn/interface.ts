@@ -1,5 +1,5 @@
 /** The page's texts in Chinese, in the words of the Chinese literature on Raft. */
-import type { interfaceTexts as english } from '../en/interface.js';
+import type { interfaceTexts as english } from '../en/interface.ts';
 
 export const interfaceTexts: Record<keyof typeof english, string> = {
   'page.title': 'Quoin Raft 实验室',

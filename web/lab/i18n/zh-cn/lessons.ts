@@ -1,5 +1,5 @@
 /** The guided steps in Chinese; `i18n/en/lessons.ts` says what a card is. */
-import type { lessonTexts as english } from '../en/lessons.js';
+import type { lessonTexts as english } from '../en/lessons.ts';
 
 export const lessonTexts: Record<keyof typeof english, string> = {
   'lesson.heading': '分步演示',

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.js';
-import { fakeCluster } from '../../../../../tests/support/fixtures/proxy/fake-unary.js';
-import { ProxyCounters } from '../proxy-counters.js';
-import { Upstream } from '../upstream.js';
-import { JoinedRanges } from './joined-ranges.js';
-import { traitsOf } from './method-traits.js';
+import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.ts';
+import { fakeCluster } from '../../../../../tests/support/fixtures/proxy/fake-unary.ts';
+import { ProxyCounters } from '../proxy-counters.ts';
+import { Upstream } from '../upstream.ts';
+import { JoinedRanges } from './joined-ranges.ts';
+import { traitsOf } from './method-traits.ts';
 
 const METADATA = Object.freeze([]);
 

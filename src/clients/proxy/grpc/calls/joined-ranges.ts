@@ -3,11 +3,11 @@
  * request. Each caller thus gets data that was read after it asked. A longer-lived cache could not detect
  * other clients' writes, or a caller losing its permissions.
  */
-import { decodeLatin1 } from '../../../../base/stdx/index.js';
-import type { Metadata } from '../../../../rpc/transport/index.js';
-import type { ProxyCounters } from '../proxy-counters.js';
-import type { Outcome, Upstream } from '../upstream.js';
-import { type ForwardedCall, type OnResponse, UnaryForward } from './unary-forward.js';
+import { decodeLatin1 } from '../../../../base/stdx/index.ts';
+import type { Metadata } from '../../../../rpc/transport/index.ts';
+import type { ProxyCounters } from '../proxy-counters.ts';
+import type { Outcome, Upstream } from '../upstream.ts';
+import { type ForwardedCall, type OnResponse, UnaryForward } from './unary-forward.ts';
 
 export interface RangeWaiter {
   readonly onResponse: OnResponse;

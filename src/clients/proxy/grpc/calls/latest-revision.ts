@@ -1,5 +1,5 @@
 /** The newest revision that callers have seen, from whichever member. */
-import { ByteReader } from '../../../../base/stdx/index.js';
+import { ByteReader } from '../../../../base/stdx/index.ts';
 
 /** The field numbers of every response's `header`, and of its `revision`. */
 const HEADER = 1;

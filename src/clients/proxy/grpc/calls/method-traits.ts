@@ -1,7 +1,7 @@
 /** Which methods are safe to retry, and which must go to the leader. */
 
-import { ByteReader, EMPTY_BYTES, Status } from '../../../../base/stdx/index.js';
-import { Reason, StatusResponse } from '../../../../rpc/wire/index.js';
+import { ByteReader, EMPTY_BYTES, Status } from '../../../../base/stdx/index.ts';
+import { Reason, StatusResponse } from '../../../../rpc/wire/index.ts';
 import {
   AUTH_METHODS,
   CLUSTER_METHODS,
@@ -11,9 +11,9 @@ import {
   LEASE_METHODS,
   LOCK_METHODS,
   MAINTENANCE_METHODS,
-} from '../../../client/index.js';
-import type { ForwardedStream } from './stream-forward.js';
-import type { ForwardedCall } from './unary-forward.js';
+} from '../../../client/index.ts';
+import type { ForwardedStream } from './stream-forward.ts';
+import type { ForwardedCall } from './unary-forward.ts';
 
 const SERVICES = [
   AUTH_METHODS,

@@ -3,12 +3,12 @@
  * Once established, it survives any outage, unless its callers require a leader (`hasleader`).
  */
 
-import { Status } from '../../../../base/stdx/index.js';
-import type { ClientStream, Metadata } from '../../../../rpc/transport/index.js';
-import type { Link } from '../../../client/index.js';
-import { demandsLeader } from '../caller-metadata.js';
-import { WAIT_MS } from '../limits.js';
-import type { GiveUp, Outcome, Upstream } from '../upstream.js';
+import { Status } from '../../../../base/stdx/index.ts';
+import type { ClientStream, Metadata } from '../../../../rpc/transport/index.ts';
+import type { Link } from '../../../client/index.ts';
+import { demandsLeader } from '../caller-metadata.ts';
+import { WAIT_MS } from '../limits.ts';
+import type { GiveUp, Outcome, Upstream } from '../upstream.ts';
 
 export interface ResumingStreamOwner {
   /** Called each time the stream opens or reopens, before anything is sent on it. */

@@ -4,11 +4,11 @@
  * an election's leaders. A streamed range or a snapshot must be restarted by the caller.
  */
 
-import { equalBytes, Status } from '../../../../base/stdx/index.js';
-import type { ClientStream, Metadata, StreamCall } from '../../../../rpc/transport/index.js';
-import type { Link } from '../../../client/index.js';
-import { WAIT_MS } from '../limits.js';
-import type { GiveUp, Outcome, Upstream } from '../upstream.js';
+import { equalBytes, Status } from '../../../../base/stdx/index.ts';
+import type { ClientStream, Metadata, StreamCall } from '../../../../rpc/transport/index.ts';
+import type { Link } from '../../../client/index.ts';
+import { WAIT_MS } from '../limits.ts';
+import type { GiveUp, Outcome, Upstream } from '../upstream.ts';
 
 /** Returns either new bytes or the original message. */
 export type Rewrite = (message: Uint8Array) => Uint8Array;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.js';
-import { type FakeCluster, fakeCluster } from '../../../../../tests/support/fixtures/proxy/fake-unary.js';
-import { Reason } from '../../../../rpc/wire/index.js';
-import { Upstream } from '../upstream.js';
-import { traitsOf } from './method-traits.js';
-import { UnaryForward } from './unary-forward.js';
+import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.ts';
+import { type FakeCluster, fakeCluster } from '../../../../../tests/support/fixtures/proxy/fake-unary.ts';
+import { Reason } from '../../../../rpc/wire/index.ts';
+import { Upstream } from '../upstream.ts';
+import { traitsOf } from './method-traits.ts';
+import { UnaryForward } from './unary-forward.ts';
 
 const UNAVAILABLE = 14;
 

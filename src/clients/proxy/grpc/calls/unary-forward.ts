@@ -1,10 +1,10 @@
 /** Forwards one unary call unchanged to a member, and retries it on another if that is safe. */
 
-import { Status } from '../../../../base/stdx/index.js';
-import type { ClientCall, Metadata, ServerCall, UnaryDone } from '../../../../rpc/transport/index.js';
-import type { Link } from '../../../client/index.js';
-import { LONG_RESPONSE_BYTES, WAIT_MS } from '../limits.js';
-import type { GiveUp, Outcome, Upstream } from '../upstream.js';
+import { Status } from '../../../../base/stdx/index.ts';
+import type { ClientCall, Metadata, ServerCall, UnaryDone } from '../../../../rpc/transport/index.ts';
+import type { Link } from '../../../client/index.ts';
+import { LONG_RESPONSE_BYTES, WAIT_MS } from '../limits.ts';
+import type { GiveUp, Outcome, Upstream } from '../upstream.ts';
 
 /** Receives the response bytes, which it may keep. */
 export type OnResponse = (message: Uint8Array, start: number, end: number) => void;

@@ -1,10 +1,10 @@
 /** LeaseKeepAlive through the proxy: callers' streams, answered from one pool for all with equal metadata. */
-import { MalformedError, Status } from '../../../../base/stdx/index.js';
-import type { Metadata, StreamCall } from '../../../../rpc/transport/index.js';
-import { LeaseKeepAliveRequest } from '../../../../rpc/wire/index.js';
-import { RENEWALS_WAITING_MAX } from '../limits.js';
-import type { Outcome, Upstream } from '../upstream.js';
-import { RenewalPool, type RenewalSink } from './renewal-pool.js';
+import { MalformedError, Status } from '../../../../base/stdx/index.ts';
+import type { Metadata, StreamCall } from '../../../../rpc/transport/index.ts';
+import { LeaseKeepAliveRequest } from '../../../../rpc/wire/index.ts';
+import { RENEWALS_WAITING_MAX } from '../limits.ts';
+import type { Outcome, Upstream } from '../upstream.ts';
+import { RenewalPool, type RenewalSink } from './renewal-pool.ts';
 
 interface Pool {
   readonly renewals: RenewalPool;

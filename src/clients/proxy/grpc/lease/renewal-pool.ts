@@ -3,11 +3,11 @@
  * renewal in flight. Callers that ask meanwhile share the next one, which starts after their request, so its
  * TTL is valid for them.
  */
-import { MalformedError } from '../../../../base/stdx/index.js';
-import type { Metadata } from '../../../../rpc/transport/index.js';
-import { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../../../rpc/wire/index.js';
-import { ResumingStream, type ResumingStreamOwner } from '../calls/resuming-stream.js';
-import type { Outcome, Upstream } from '../upstream.js';
+import { MalformedError } from '../../../../base/stdx/index.ts';
+import type { Metadata } from '../../../../rpc/transport/index.ts';
+import { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../../../rpc/wire/index.ts';
+import { ResumingStream, type ResumingStreamOwner } from '../calls/resuming-stream.ts';
+import type { Outcome, Upstream } from '../upstream.ts';
 
 const PATH = '/etcdserverpb.Lease/LeaseKeepAlive';
 

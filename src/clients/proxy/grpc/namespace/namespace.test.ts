@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeUtf8, encodeUtf8 } from '../../../../base/stdx/index.js';
-import { RangeRequest, TxnRequest } from '../../../../rpc/wire/index.js';
-import { Namespace } from './namespace.js';
-import { rewritersOf } from './rewriters.js';
+import { decodeUtf8, encodeUtf8 } from '../../../../base/stdx/index.ts';
+import { RangeRequest, TxnRequest } from '../../../../rpc/wire/index.ts';
+import { Namespace } from './namespace.ts';
+import { rewritersOf } from './rewriters.ts';
 
 const space = new Namespace(encodeUtf8('ns/'));
 const OPEN = new Uint8Array(1);

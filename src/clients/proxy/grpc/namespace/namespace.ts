@@ -1,6 +1,6 @@
 /** A prefix that callers do not see. It is added to each key in requests, and removed in responses. */
-import { concatBytes } from '../../../../base/stdx/index.js';
-import type { KeyValue } from '../../../../rpc/wire/index.js';
+import { concatBytes } from '../../../../base/stdx/index.ts';
+import type { KeyValue } from '../../../../rpc/wire/index.ts';
 
 export interface Interval {
   readonly key: Uint8Array;

@@ -2,7 +2,7 @@
  * Rewrites the keys in requests and responses for a {@link Namespace}. Methods that are not listed have no
  * keys.
  */
-import type { MessageType } from '../../../../rpc/wire/index.js';
+import type { MessageType } from '../../../../rpc/wire/index.ts';
 import {
   CampaignRequest,
   CampaignResponse,
@@ -28,9 +28,9 @@ import {
   TxnResponse,
   UnlockRequest,
   WatchResponse,
-} from '../../../../rpc/wire/index.js';
-import type { Rewrite } from '../calls/stream-forward.js';
-import type { Namespace } from './namespace.js';
+} from '../../../../rpc/wire/index.ts';
+import type { Rewrite } from '../calls/stream-forward.ts';
+import type { Namespace } from './namespace.ts';
 
 export interface Rewriters {
   /** @throws MalformedError */

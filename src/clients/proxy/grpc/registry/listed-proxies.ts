@@ -1,10 +1,10 @@
 /** The member list for callers. It names the proxies, so that clients do not bypass them. */
 
-import type { Clock, LogSink } from '../../../../base/platform/index.js';
-import type { MethodHandler } from '../../../../rpc/transport/index.js';
-import { type Member, MemberListRequest, MemberListResponse } from '../../../../rpc/wire/index.js';
-import type { Client, Follow } from '../../../client/index.js';
-import { refuseMalformed } from '../malformed.js';
+import type { Clock, LogSink } from '../../../../base/platform/index.ts';
+import type { MethodHandler } from '../../../../rpc/transport/index.ts';
+import { type Member, MemberListRequest, MemberListResponse } from '../../../../rpc/wire/index.ts';
+import type { Client, Follow } from '../../../client/index.ts';
+import { refuseMalformed } from '../malformed.ts';
 
 export interface ListedProxiesOptions {
   /** Where this one is reached. */

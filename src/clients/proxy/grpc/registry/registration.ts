@@ -3,8 +3,8 @@
  * read it. It expires with the proxy, and is recreated whenever its lease is lost.
  */
 
-import type { Clock, LogSink } from '../../../../base/platform/index.js';
-import type { Client, Lease } from '../../../client/index.js';
+import type { Clock, LogSink } from '../../../../base/platform/index.ts';
+import type { Client, Lease } from '../../../client/index.ts';
 
 export interface RegistrationOptions {
   /** With the namespace, if there is one. */

@@ -1,27 +1,27 @@
 /** One caller's Watch stream: its requests, its watches and its backpressure. */
-import { MalformedError, Status } from '../../../../base/stdx/index.js';
-import { SHARED_PIECE_BYTES, type StreamCall } from '../../../../rpc/transport/index.js';
+import { MalformedError, Status } from '../../../../base/stdx/index.ts';
+import { SHARED_PIECE_BYTES, type StreamCall } from '../../../../rpc/transport/index.ts';
 import {
   endIdleWatchStream,
   missesCancelReason,
   WATCHER_DENIED,
   type WatchCreateRequest,
-} from '../../../../rpc/wire/index.js';
-import { SeenHistory } from '../../../client/index.js';
+} from '../../../../rpc/wire/index.ts';
+import { SeenHistory } from '../../../client/index.ts';
 import {
   PROGRESS_RETRY_MS,
   SHARED_BACKLOG_BYTES,
   SHARED_EVENTS_BYTES_MIN,
   SHARED_WAITING_BYTES_MIN,
-} from '../limits.js';
-import type { Outcome } from '../upstream.js';
-import { ClientWatch, OLD_TOKEN, type WatchOwner } from './client-watch.js';
-import { type ProgressSubject, StreamProgress } from './stream-progress.js';
-import { NO_WATCH_ID, type WatchMessage, writeControl } from './watch-message.js';
-import type { WatchPool } from './watch-pool.js';
-import { readWatchRequest } from './watch-request.js';
-import type { SourceWatch, WatchSource, WatchSourceOwner } from './watch-source.js';
-import { pendingBytesOf } from './watch-spec.js';
+} from '../limits.ts';
+import type { Outcome } from '../upstream.ts';
+import { ClientWatch, OLD_TOKEN, type WatchOwner } from './client-watch.ts';
+import { type ProgressSubject, StreamProgress } from './stream-progress.ts';
+import { NO_WATCH_ID, type WatchMessage, writeControl } from './watch-message.ts';
+import type { WatchPool } from './watch-pool.ts';
+import { readWatchRequest } from './watch-request.ts';
+import type { SourceWatch, WatchSource, WatchSourceOwner } from './watch-source.ts';
+import { pendingBytesOf } from './watch-spec.ts';
 
 const DUPLICATE_ID = 'mvcc: duplicate watch ID provided on the WatchStream';
 

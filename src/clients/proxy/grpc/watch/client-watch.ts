@@ -2,12 +2,12 @@
  * A watch as its caller sees it. It starts on the caller's own stream, so that a member decides the creation
  * response. Once it is up to date, it may share a watch with callers that watch the same.
  */
-import { Status } from '../../../../base/stdx/index.js';
-import type { SeenHistory } from '../../../client/index.js';
-import type { Outcome } from '../upstream.js';
-import { type WatchMessage, watchIdField, writeControl } from './watch-message.js';
-import type { SourceWatch, WatchSink } from './watch-source.js';
-import type { WatchSpec } from './watch-spec.js';
+import { Status } from '../../../../base/stdx/index.ts';
+import type { SeenHistory } from '../../../client/index.ts';
+import type { Outcome } from '../upstream.ts';
+import { type WatchMessage, watchIdField, writeControl } from './watch-message.ts';
+import type { SourceWatch, WatchSink } from './watch-source.ts';
+import type { WatchSpec } from './watch-spec.ts';
 
 /** The errors for an expired token, or for none once auth is enabled. Clients then get a new token and continue. */
 export const OLD_TOKEN = /etcdserver: (invalid auth token|revision of auth store is old|user name is empty)/;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { concatBytes } from '../../../../base/stdx/index.js';
-import { Event, KeyValue, WatchResponse } from '../../../../rpc/wire/index.js';
-import { EventBodies } from './event-bodies.js';
-import { WatchMessage, watchIdField } from './watch-message.js';
+import { concatBytes } from '../../../../base/stdx/index.ts';
+import { Event, KeyValue, WatchResponse } from '../../../../rpc/wire/index.ts';
+import { EventBodies } from './event-bodies.ts';
+import { WatchMessage, watchIdField } from './watch-message.ts';
 
 function messageOf(fill: number, memberId: bigint): WatchMessage {
   const kv = KeyValue.create({ modRevision: 5, value: new Uint8Array(20_000).fill(fill) });

@@ -2,9 +2,9 @@
  * The events that wait for callers to read them. Callers with different tokens, or at different revisions, get an event from
  * the member separately, so equal ones are found by their content.
  */
-import { equalBytes } from '../../../../base/stdx/index.js';
-import { SharedPiece } from '../../../../rpc/transport/index.js';
-import type { WatchMessage } from './watch-message.js';
+import { equalBytes } from '../../../../base/stdx/index.ts';
+import { SharedPiece } from '../../../../rpc/transport/index.ts';
+import type { WatchMessage } from './watch-message.ts';
 
 export class EventBodies {
   readonly #held = new Map<string, SharedPiece>();

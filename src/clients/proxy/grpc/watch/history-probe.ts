@@ -1,11 +1,11 @@
 /** Asks the cluster for its ID and its current revision. Only a linearizable read tells a restore from a member that lags. */
-import { MalformedError } from '../../../../base/stdx/index.js';
-import type { Metadata } from '../../../../rpc/transport/index.js';
-import { RangeRequest, RangeResponse } from '../../../../rpc/wire/index.js';
-import { type Position, probeOf } from '../../../client/index.js';
-import { UnaryForward } from '../calls/unary-forward.js';
-import { RETRY_MS_MAX } from '../limits.js';
-import type { GiveUp, Upstream } from '../upstream.js';
+import { MalformedError } from '../../../../base/stdx/index.ts';
+import type { Metadata } from '../../../../rpc/transport/index.ts';
+import { RangeRequest, RangeResponse } from '../../../../rpc/wire/index.ts';
+import { type Position, probeOf } from '../../../client/index.ts';
+import { UnaryForward } from '../calls/unary-forward.ts';
+import { RETRY_MS_MAX } from '../limits.ts';
+import type { GiveUp, Upstream } from '../upstream.ts';
 
 /** Keeps asking while the cluster is unavailable. Calls `done`, never at once, and without a position if the read is refused. */
 export function probeHistory(

@@ -2,11 +2,11 @@
  * One watch at a member for all callers that watch the same. A caller that joins has been given everything before a
  * certain revision, and gets from here what comes after it; so no event is missed or repeated by joining or leaving.
  */
-import type { ProxyCounters } from '../proxy-counters.js';
-import type { ClientWatch, SharedPlace } from './client-watch.js';
-import type { WatchMessage } from './watch-message.js';
-import type { SourceWatch, WatchSink, WatchSource } from './watch-source.js';
-import type { WatchSpec } from './watch-spec.js';
+import type { ProxyCounters } from '../proxy-counters.ts';
+import type { ClientWatch, SharedPlace } from './client-watch.ts';
+import type { WatchMessage } from './watch-message.ts';
+import type { SourceWatch, WatchSink, WatchSource } from './watch-source.ts';
+import type { WatchSpec } from './watch-spec.ts';
 
 export class SharedWatch implements WatchSink, SharedPlace {
   readonly #source: WatchSource;

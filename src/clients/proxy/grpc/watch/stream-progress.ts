@@ -3,9 +3,9 @@
  * shared, so both are asked. They are asked again if a watch was added or moved between them meanwhile.
  */
 
-import type { WatchMessage } from './watch-message.js';
-import type { WatchPool } from './watch-pool.js';
-import type { WatchSource } from './watch-source.js';
+import type { WatchMessage } from './watch-message.ts';
+import type { WatchPool } from './watch-pool.ts';
+import type { WatchSource } from './watch-source.ts';
 
 export interface ProgressSubject {
   /** The source of what is not shared, if there is any. */

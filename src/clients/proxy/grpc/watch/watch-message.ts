@@ -2,8 +2,8 @@
  * Watch responses as the proxy sees them: parsed only as far as needed, and given another watch id without
  * being decoded. Fields may come in any order, so the id is put first, and the events last.
  */
-import { ByteReader, ByteWriter, copyOf } from '../../../../base/stdx/index.js';
-import type { SharedPiece } from '../../../../rpc/transport/index.js';
+import { ByteReader, ByteWriter, copyOf } from '../../../../base/stdx/index.ts';
+import type { SharedPiece } from '../../../../rpc/transport/index.ts';
 
 /** WatchResponse. */
 const HEADER = 1;

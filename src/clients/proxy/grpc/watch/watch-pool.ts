@@ -1,21 +1,21 @@
 /** The Watch streams of callers with equal metadata: they have the same permissions, and therefore share watches. */
-import type { Timer } from '../../../../base/platform/index.js';
-import type { Metadata } from '../../../../rpc/transport/index.js';
-import type { WatchCreateRequest } from '../../../../rpc/wire/index.js';
-import { SeenHistory } from '../../../client/index.js';
-import { hasToken } from '../caller-metadata.js';
-import type { Affinity } from '../calls/resuming-stream.js';
-import type { Rewrite } from '../calls/stream-forward.js';
-import { PROGRESS_RETRIES_MAX, PROGRESS_RETRY_MS } from '../limits.js';
-import type { Namespace } from '../namespace/namespace.js';
-import type { ProxyCounters } from '../proxy-counters.js';
-import type { Outcome, Upstream } from '../upstream.js';
-import type { ClientWatch } from './client-watch.js';
-import type { EventBodies } from './event-bodies.js';
-import { SharedWatch } from './shared-watch.js';
-import type { WatchMessage } from './watch-message.js';
-import { WatchSource, type WatchSourceOwner } from './watch-source.js';
-import { specOf, type WatchSpec } from './watch-spec.js';
+import type { Timer } from '../../../../base/platform/index.ts';
+import type { Metadata } from '../../../../rpc/transport/index.ts';
+import type { WatchCreateRequest } from '../../../../rpc/wire/index.ts';
+import { SeenHistory } from '../../../client/index.ts';
+import { hasToken } from '../caller-metadata.ts';
+import type { Affinity } from '../calls/resuming-stream.ts';
+import type { Rewrite } from '../calls/stream-forward.ts';
+import { PROGRESS_RETRIES_MAX, PROGRESS_RETRY_MS } from '../limits.ts';
+import type { Namespace } from '../namespace/namespace.ts';
+import type { ProxyCounters } from '../proxy-counters.ts';
+import type { Outcome, Upstream } from '../upstream.ts';
+import type { ClientWatch } from './client-watch.ts';
+import type { EventBodies } from './event-bodies.ts';
+import { SharedWatch } from './shared-watch.ts';
+import type { WatchMessage } from './watch-message.ts';
+import { WatchSource, type WatchSourceOwner } from './watch-source.ts';
+import { specOf, type WatchSpec } from './watch-spec.ts';
 
 /** Members treat an empty key as this key. */
 const FIRST_KEY = new Uint8Array(1);

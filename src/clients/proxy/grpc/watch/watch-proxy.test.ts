@@ -4,20 +4,20 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.js';
-import { FakeCaller } from '../../../../../tests/support/fixtures/proxy/fake-caller.js';
+import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.ts';
+import { FakeCaller } from '../../../../../tests/support/fixtures/proxy/fake-caller.ts';
 import {
   type Change,
   engineOf,
   FakeMember,
-} from '../../../../../tests/support/fixtures/proxy/fake-members.js';
-import { Prng } from '../../../../base/stdx/index.js';
-import type { Metadata, StreamCall } from '../../../../rpc/transport/index.js';
-import { WatchCreateRequest } from '../../../../rpc/wire/index.js';
-import { ProxyCounters } from '../proxy-counters.js';
-import { Upstream } from '../upstream.js';
-import { EventBodies } from './event-bodies.js';
-import { WatchProxy } from './watch-proxy.js';
+} from '../../../../../tests/support/fixtures/proxy/fake-members.ts';
+import { Prng } from '../../../../base/stdx/index.ts';
+import type { Metadata, StreamCall } from '../../../../rpc/transport/index.ts';
+import { WatchCreateRequest } from '../../../../rpc/wire/index.ts';
+import { ProxyCounters } from '../proxy-counters.ts';
+import { Upstream } from '../upstream.ts';
+import { EventBodies } from './event-bodies.ts';
+import { WatchProxy } from './watch-proxy.ts';
 
 const KEYS = ['a', 'b', 'c', 'd'];
 const METADATA: Metadata = [];

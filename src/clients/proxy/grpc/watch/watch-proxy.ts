@@ -1,7 +1,7 @@
 /** Watch through the proxy: one pool for all callers with equal metadata. */
-import type { Metadata, StreamCall } from '../../../../rpc/transport/index.js';
-import { ClientWatchStream } from './client-watch-stream.js';
-import { WatchPool, type WatchPoolParts } from './watch-pool.js';
+import type { Metadata, StreamCall } from '../../../../rpc/transport/index.ts';
+import { ClientWatchStream } from './client-watch-stream.ts';
+import { WatchPool, type WatchPoolParts } from './watch-pool.ts';
 
 export class WatchProxy {
   readonly #parts: WatchPoolParts;

@@ -1,6 +1,6 @@
 /** Requests of Watch, with their watch ids in full: callers may choose any 64-bit id, and must get back that very one. */
-import { ByteReader } from '../../../../base/stdx/index.js';
-import { WatchRequest } from '../../../../rpc/wire/index.js';
+import { ByteReader } from '../../../../base/stdx/index.ts';
+import { WatchRequest } from '../../../../rpc/wire/index.ts';
 
 /** WatchCreateRequest.watch_id and WatchCancelRequest.watch_id. */
 const ID_IN_CREATE = 7;

@@ -4,15 +4,15 @@
  * callers lose their streams as they would without a proxy, and so get the chance to notice.
  */
 
-import { EMPTY_BYTES, MalformedError, Status } from '../../../../base/stdx/index.js';
-import type { Metadata } from '../../../../rpc/transport/index.js';
-import { WatchRequest } from '../../../../rpc/wire/index.js';
-import type { SeenHistory } from '../../../client/index.js';
-import { type Affinity, ResumingStream, type ResumingStreamOwner } from '../calls/resuming-stream.js';
-import type { GiveUp, Outcome, Upstream } from '../upstream.js';
-import { probeHistory } from './history-probe.js';
-import { WatchMessage, watchIdField, writeControl } from './watch-message.js';
-import type { WatchSpec } from './watch-spec.js';
+import { EMPTY_BYTES, MalformedError, Status } from '../../../../base/stdx/index.ts';
+import type { Metadata } from '../../../../rpc/transport/index.ts';
+import { WatchRequest } from '../../../../rpc/wire/index.ts';
+import type { SeenHistory } from '../../../client/index.ts';
+import { type Affinity, ResumingStream, type ResumingStreamOwner } from '../calls/resuming-stream.ts';
+import type { GiveUp, Outcome, Upstream } from '../upstream.ts';
+import { probeHistory } from './history-probe.ts';
+import { WatchMessage, watchIdField, writeControl } from './watch-message.ts';
+import type { WatchSpec } from './watch-spec.ts';
 
 const PATH = '/etcdserverpb.Watch/Watch';
 

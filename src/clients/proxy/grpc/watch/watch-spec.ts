@@ -1,7 +1,7 @@
 /** The range, filters and options of a watch. Watches that agree in these can be shared. */
-import { decodeLatin1 } from '../../../../base/stdx/index.js';
-import type { WatchCreateRequest } from '../../../../rpc/wire/index.js';
-import { PENDING_WATCH_BYTES } from '../limits.js';
+import { decodeLatin1 } from '../../../../base/stdx/index.ts';
+import type { WatchCreateRequest } from '../../../../rpc/wire/index.ts';
+import { PENDING_WATCH_BYTES } from '../limits.ts';
 
 export type SharedPart = Pick<WatchCreateRequest, 'key' | 'rangeEnd' | 'filters' | 'prevKv' | 'fragment'>;
 

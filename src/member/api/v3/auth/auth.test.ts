@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.js';
-import { AuthenticateRequest, Reason, type Refusal } from '../../../../rpc/wire/index.js';
-import { authService } from './auth.js';
+import { ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.ts';
+import { AuthenticateRequest, Reason, type Refusal } from '../../../../rpc/wire/index.ts';
+import { authService } from './auth.ts';
 
 const GO_CLIENT = { 'client-api-version': '3.7' };
 

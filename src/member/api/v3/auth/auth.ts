@@ -9,8 +9,8 @@ import {
   excerptOf,
   isUtf8,
   MalformedError,
-} from '../../../../base/stdx/index.js';
-import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.js';
+} from '../../../../base/stdx/index.ts';
+import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.ts';
 import {
   AuthDisableRequest,
   AuthEnableRequest,
@@ -41,16 +41,16 @@ import {
   type Refusal,
   RequestKind,
   type ResponseHeader,
-} from '../../../../rpc/wire/index.js';
-import { type Credentials, ROOT } from '../../../../store/auth/index.js';
-import { authReason, wirePermission } from '../../../../store/state-machine/index.js';
-import { comparedPartOf } from '../../../server/index.js';
-import { type ApiContext, type ReadContext, refuse, refuseMalformed } from '../context.js';
-import { propose } from '../propose.js';
-import { isGoClient } from '../turning-away.js';
-import { replyWith, unaryMethod } from '../unary.js';
-import { whenReadable } from '../when-readable.js';
-import { identify } from './credentials.js';
+} from '../../../../rpc/wire/index.ts';
+import { type Credentials, ROOT } from '../../../../store/auth/index.ts';
+import { authReason, wirePermission } from '../../../../store/state-machine/index.ts';
+import { comparedPartOf } from '../../../server/index.ts';
+import { type ApiContext, type ReadContext, refuse, refuseMalformed } from '../context.ts';
+import { propose } from '../propose.ts';
+import { isGoClient } from '../turning-away.ts';
+import { replyWith, unaryMethod } from '../unary.ts';
+import { whenReadable } from '../when-readable.ts';
+import { identify } from './credentials.ts';
 
 /** The permission that the role root is shown with. */
 const ROOT_PERMISSION = {

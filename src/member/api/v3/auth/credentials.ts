@@ -4,13 +4,13 @@
  * the call is rejected while auth is enabled.
  */
 
-import { type ServerCall, Status, type StreamCall } from '../../../../rpc/transport/index.js';
-import { Reason, type Refusal } from '../../../../rpc/wire/index.js';
-import type { AuthRefusal, AuthStore, Credentials } from '../../../../store/auth/index.js';
-import { authReason } from '../../../../store/state-machine/index.js';
-import type { IdentifyContinuation } from '../../../server/index.js';
-import { type ApiContext, type ReadContext, refuse } from '../context.js';
-import { isTurnedAway, turnStreamAway } from '../turning-away.js';
+import { type ServerCall, Status, type StreamCall } from '../../../../rpc/transport/index.ts';
+import { Reason, type Refusal } from '../../../../rpc/wire/index.ts';
+import type { AuthRefusal, AuthStore, Credentials } from '../../../../store/auth/index.ts';
+import { authReason } from '../../../../store/state-machine/index.ts';
+import type { IdentifyContinuation } from '../../../server/index.ts';
+import { type ApiContext, type ReadContext, refuse } from '../context.ts';
+import { isTurnedAway, turnStreamAway } from '../turning-away.ts';
 
 const BEARER = 'Bearer ';
 

@@ -11,14 +11,14 @@
  * The call that created a first key leaves the decision to the leader (`abandoned-locks.ts`).
  */
 
-import { concatBytes, EMPTY_BYTES, encodeUtf8, equalBytes } from '../../../../base/stdx/index.js';
-import { PutRequest, RequestOp, type TxnResponse } from '../../../../rpc/wire/index.js';
-import type { WatchableStore } from '../../../../store/mvcc/index.js';
-import { deleteIfUnchanged } from '../../../server/index.js';
-import { type CallerKv, createRevisionIs, firstFound, putOp, rangeOp } from '../kv/caller-kv.js';
-import { SESSION_TTL_SECONDS } from '../limits.js';
-import { PredecessorWait } from './predecessor-wait.js';
-import { type KeyInterval, noneOlderThan, oldestIn } from './queue-keys.js';
+import { concatBytes, EMPTY_BYTES, encodeUtf8, equalBytes } from '../../../../base/stdx/index.ts';
+import { PutRequest, RequestOp, type TxnResponse } from '../../../../rpc/wire/index.ts';
+import type { WatchableStore } from '../../../../store/mvcc/index.ts';
+import { deleteIfUnchanged } from '../../../server/index.ts';
+import { type CallerKv, createRevisionIs, firstFound, putOp, rangeOp } from '../kv/caller-kv.ts';
+import { SESSION_TTL_SECONDS } from '../limits.ts';
+import { PredecessorWait } from './predecessor-wait.ts';
+import { type KeyInterval, noneOlderThan, oldestIn } from './queue-keys.ts';
 
 /** Continues with the caller's lease, or with a new one if it gave none. */
 export function withLease(kv: CallerKv, lease: bigint, next: (lease: bigint) => void): void {

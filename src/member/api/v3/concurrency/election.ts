@@ -1,8 +1,8 @@
 /** v3electionpb.Election: clients elect a leader among them, which proclaims a value to all. */
 
-import { copyOf } from '../../../../base/stdx/index.js';
-import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.js';
-import type { Refusal } from '../../../../rpc/wire/index.js';
+import { copyOf } from '../../../../base/stdx/index.ts';
+import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.ts';
+import type { Refusal } from '../../../../rpc/wire/index.ts';
 import {
   CampaignRequest,
   CampaignResponse,
@@ -13,15 +13,15 @@ import {
   ResignRequest,
   ResignResponse,
   type TxnRequest,
-} from '../../../../rpc/wire/index.js';
-import type { WatchableStore } from '../../../../store/mvcc/index.js';
-import { type ApiContext, admit, refuseMalformedMessage } from '../context.js';
-import { always, CallerKv, createRevisionIs, deleteOp, firstFound, putOp } from '../kv/caller-kv.js';
-import { LeaderMonitor } from '../leader-monitor.js';
-import { replyWith, unaryMethod } from '../unary.js';
-import { Candidacy, withLease } from './candidacy.js';
-import { LeaderObserver } from './leader-observer.js';
-import { keysOf, oldestIn } from './queue-keys.js';
+} from '../../../../rpc/wire/index.ts';
+import type { WatchableStore } from '../../../../store/mvcc/index.ts';
+import { type ApiContext, admit, refuseMalformedMessage } from '../context.ts';
+import { always, CallerKv, createRevisionIs, deleteOp, firstFound, putOp } from '../kv/caller-kv.ts';
+import { LeaderMonitor } from '../leader-monitor.ts';
+import { replyWith, unaryMethod } from '../unary.ts';
+import { Candidacy, withLease } from './candidacy.ts';
+import { LeaderObserver } from './leader-observer.ts';
+import { keysOf, oldestIn } from './queue-keys.ts';
 
 const NO_LEADER: Refusal = { code: Status.UNKNOWN, message: 'election: no leader' };
 const NOT_LEADER: Refusal = { code: Status.UNKNOWN, message: 'election: not leader' };

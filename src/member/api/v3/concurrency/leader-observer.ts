@@ -3,8 +3,8 @@
  * when the leader changes. It always gets the latest.
  */
 
-import { ByteWriter, copyOf, EMPTY_BYTES } from '../../../../base/stdx/index.js';
-import { Status, type StreamCall } from '../../../../rpc/transport/index.js';
+import { ByteWriter, copyOf, EMPTY_BYTES } from '../../../../base/stdx/index.ts';
+import { Status, type StreamCall } from '../../../../rpc/transport/index.ts';
 import {
   type Event,
   EventType,
@@ -13,7 +13,7 @@ import {
   Reason,
   type Refusal,
   WatchResponse,
-} from '../../../../rpc/wire/index.js';
+} from '../../../../rpc/wire/index.ts';
 import {
   EVENT_DELETE,
   EVENT_PUT,
@@ -22,11 +22,11 @@ import {
   type Watcher,
   type WatchReader,
   type WatchSink,
-} from '../../../../store/mvcc/index.js';
-import { knownUser, refusalOfOpenStream, type StreamUser, streamUserOf } from '../auth/credentials.js';
-import { always, type CallerKv, firstFound } from '../kv/caller-kv.js';
-import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.js';
-import { type KeyInterval, oldestIn } from './queue-keys.js';
+} from '../../../../store/mvcc/index.ts';
+import { knownUser, refusalOfOpenStream, type StreamUser, streamUserOf } from '../auth/credentials.ts';
+import { always, type CallerKv, firstFound } from '../kv/caller-kv.ts';
+import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.ts';
+import { type KeyInterval, oldestIn } from './queue-keys.ts';
 
 export interface LeaderObserverParts {
   readonly store: WatchableStore;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cancel, NAME, QueueFixture } from '../../../../../tests/support/fixtures/api/queue-fixture.js';
-import { FakeCall } from '../../../../../tests/support/fixtures/api/service-fixture.js';
-import { decodeLatin1, encodeUtf8 } from '../../../../base/stdx/index.js';
+import { cancel, NAME, QueueFixture } from '../../../../../tests/support/fixtures/api/queue-fixture.ts';
+import { FakeCall } from '../../../../../tests/support/fixtures/api/service-fixture.ts';
+import { decodeLatin1, encodeUtf8 } from '../../../../base/stdx/index.ts';
 import {
   CampaignRequest,
   DeleteRangeRequest,
@@ -15,7 +15,7 @@ import {
   Reason,
   RequestKind,
   UnlockRequest,
-} from '../../../../rpc/wire/index.js';
+} from '../../../../rpc/wire/index.ts';
 
 const LOCK = '/v3lockpb.Lock/Lock';
 const UNLOCK = '/v3lockpb.Lock/Unlock';

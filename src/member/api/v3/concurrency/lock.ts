@@ -1,8 +1,8 @@
 /** v3lockpb.Lock: mutual exclusion among clients, for as long as their leases live. */
 
-import { copyOf } from '../../../../base/stdx/index.js';
-import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.js';
-import type { Refusal } from '../../../../rpc/wire/index.js';
+import { copyOf } from '../../../../base/stdx/index.ts';
+import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.ts';
+import type { Refusal } from '../../../../rpc/wire/index.ts';
 import {
   Compare,
   CompareResult,
@@ -13,13 +13,13 @@ import {
   type TxnResponse,
   UnlockRequest,
   UnlockResponse,
-} from '../../../../rpc/wire/index.js';
-import type { WatchableStore } from '../../../../store/mvcc/index.js';
-import type { ApiContext } from '../context.js';
-import { always, CallerKv, deleteOp } from '../kv/caller-kv.js';
-import { replyWith, unaryMethod } from '../unary.js';
-import { Candidacy, withLease } from './candidacy.js';
-import { keysOf } from './queue-keys.js';
+} from '../../../../rpc/wire/index.ts';
+import type { WatchableStore } from '../../../../store/mvcc/index.ts';
+import type { ApiContext } from '../context.ts';
+import { always, CallerKv, deleteOp } from '../kv/caller-kv.ts';
+import { replyWith, unaryMethod } from '../unary.ts';
+import { Candidacy, withLease } from './candidacy.ts';
+import { keysOf } from './queue-keys.ts';
 
 const SESSION_EXPIRED: Refusal = { code: Status.UNKNOWN, message: 'mutex: session is expired' };
 

@@ -1,14 +1,14 @@
 /** Waits until a key is first in a queue of keys. The same read checks that the key still exists. */
 
-import { copyOf, EMPTY_BYTES } from '../../../../base/stdx/index.js';
+import { copyOf, EMPTY_BYTES } from '../../../../base/stdx/index.ts';
 import {
   EVENT_DELETE,
   type WatchableStore,
   type Watcher,
   type WatchSink,
-} from '../../../../store/mvcc/index.js';
-import { type CallerKv, firstFound, rangeOp, type TxnContinuation } from '../kv/caller-kv.js';
-import { type KeyInterval, youngestBefore } from './queue-keys.js';
+} from '../../../../store/mvcc/index.ts';
+import { type CallerKv, firstFound, rangeOp, type TxnContinuation } from '../kv/caller-kv.ts';
+import { type KeyInterval, youngestBefore } from './queue-keys.ts';
 
 /** Events go no further than this member. */
 const ALWAYS_READY = { ready: true };

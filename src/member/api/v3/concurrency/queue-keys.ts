@@ -1,5 +1,5 @@
 /** The keys of a lock or an election: all that begin with its name and a slash. */
-import { concatBytes, encodeUtf8 } from '../../../../base/stdx/index.js';
+import { concatBytes, encodeUtf8 } from '../../../../base/stdx/index.ts';
 import {
   Compare,
   CompareResult,
@@ -7,8 +7,8 @@ import {
   type RequestOp,
   SortOrder,
   SortTarget,
-} from '../../../../rpc/wire/index.js';
-import { rangeOp } from '../kv/caller-kv.js';
+} from '../../../../rpc/wire/index.ts';
+import { rangeOp } from '../kv/caller-kv.ts';
 
 const SEPARATOR = encodeUtf8('/');
 /** The byte after the separator. */

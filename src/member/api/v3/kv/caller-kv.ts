@@ -6,9 +6,9 @@
  * client errors have lost their code (except for deadlines). The error that sends a client elsewhere keeps its code too.
  */
 
-import type { Phase } from '../../../../base/platform/index.js';
-import { joinPieces } from '../../../../base/stdx/index.js';
-import { type ServerCall, Status } from '../../../../rpc/transport/index.js';
+import type { Phase } from '../../../../base/platform/index.ts';
+import { joinPieces } from '../../../../base/stdx/index.ts';
+import { type ServerCall, Status } from '../../../../rpc/transport/index.ts';
 import {
   Compare,
   CompareResult,
@@ -24,8 +24,8 @@ import {
   RequestOp,
   TxnRequest,
   TxnResponse,
-} from '../../../../rpc/wire/index.js';
-import type { Credentials } from '../../../../store/auth/index.js';
+} from '../../../../rpc/wire/index.ts';
+import type { Credentials } from '../../../../store/auth/index.ts';
 import {
   authReason,
   checkTxn,
@@ -33,11 +33,11 @@ import {
   isReadOnlyTxn,
   ResponseBuilder,
   unlessLoading,
-} from '../../../../store/state-machine/index.js';
-import { certifiedCaller, tokenOf } from '../auth/credentials.js';
-import { type ApiContext, emptyScratch } from '../context.js';
-import { refusalBefore } from '../propose.js';
-import { awaitLoad, refusesLoads } from '../wait-for-disk.js';
+} from '../../../../store/state-machine/index.ts';
+import { certifiedCaller, tokenOf } from '../auth/credentials.ts';
+import { type ApiContext, emptyScratch } from '../context.ts';
+import { refusalBefore } from '../propose.ts';
+import { awaitLoad, refusesLoads } from '../wait-for-disk.ts';
 
 export type TxnContinuation = (response: TxnResponse) => void;
 export type RefusalContinuation = (refusal: Refusal) => void;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { type FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.js';
+import { type FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.ts';
 import {
   accepted,
   bytes,
@@ -10,7 +10,7 @@ import {
   rangeOp,
   shown,
   txnOp,
-} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
+} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
 import {
   CompactionRequest,
   DeleteRangeRequest,
@@ -24,8 +24,8 @@ import {
   SortTarget,
   TxnRequest,
   TxnResponse,
-} from '../../../../rpc/wire/index.js';
-import { kvService } from './kv.js';
+} from '../../../../rpc/wire/index.ts';
+import { kvService } from './kv.ts';
 
 const RANGE = '/etcdserverpb.KV/Range';
 const PUT = '/etcdserverpb.KV/Put';

@@ -3,7 +3,7 @@
  * sent. As in etcd, static checks come first.
  */
 
-import type { MethodHandler, ServerCall } from '../../../../rpc/transport/index.js';
+import type { MethodHandler, ServerCall } from '../../../../rpc/transport/index.ts';
 import {
   CompactionRequest,
   DeleteRangeRequest,
@@ -16,7 +16,7 @@ import {
   RequestKind,
   RequestOp,
   type TxnRequest,
-} from '../../../../rpc/wire/index.js';
+} from '../../../../rpc/wire/index.ts';
 import {
   authReason,
   checkTxn,
@@ -24,16 +24,16 @@ import {
   costOfTxn,
   holdsGuard,
   isReadOnlyTxn,
-} from '../../../../store/state-machine/index.js';
-import type { Waiter } from '../../../server/index.js';
-import { type ApiContext, admit, type ReadContext, refuse, refuseMalformed } from '../context.js';
-import { propose } from '../propose.js';
-import { whenReadable } from '../when-readable.js';
-import { RangeMethod } from './range.js';
-import { rangeStreamService } from './range-stream.js';
-import { readTxn } from './read-txn.js';
-import { withinQuota } from './within-quota.js';
-import { proposeEstimated, whenCached } from './write-txn.js';
+} from '../../../../store/state-machine/index.ts';
+import type { Waiter } from '../../../server/index.ts';
+import { type ApiContext, admit, type ReadContext, refuse, refuseMalformed } from '../context.ts';
+import { propose } from '../propose.ts';
+import { whenReadable } from '../when-readable.ts';
+import { RangeMethod } from './range.ts';
+import { rangeStreamService } from './range-stream.ts';
+import { readTxn } from './read-txn.ts';
+import { withinQuota } from './within-quota.ts';
+import { proposeEstimated, whenCached } from './write-txn.ts';
 
 const putView = new PutRequestView();
 const guardedPutView = new GuardedPutView();

@@ -1,9 +1,9 @@
 /** The KV service on a member whose responses do not fit into its memory, but into temporary files. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeTemporaryFiles } from '../../../../../tests/support/fixtures/api/fake-temporary-files.js';
-import { FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.js';
-import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.js';
+import { FakeTemporaryFiles } from '../../../../../tests/support/fixtures/api/fake-temporary-files.ts';
+import { FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.ts';
+import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.ts';
 import {
   accepted,
   putOp,
@@ -12,8 +12,8 @@ import {
   remove,
   removeOp,
   txnOp,
-} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { ByteWriter, discardPieces, equalBytes, type Piece, Prng } from '../../../../base/stdx/index.js';
+} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { ByteWriter, discardPieces, equalBytes, type Piece, Prng } from '../../../../base/stdx/index.ts';
 import {
   DeleteRangeRequest,
   encodeReplicatedRequest,
@@ -25,8 +25,8 @@ import {
   RequestKind,
   SortOrder,
   TxnRequest,
-} from '../../../../rpc/wire/index.js';
-import { kvService } from './kv.js';
+} from '../../../../rpc/wire/index.ts';
+import { kvService } from './kv.ts';
 
 const MB = 1_000_000;
 const ALL = { key: 'k', rangeEnd: 'l' };

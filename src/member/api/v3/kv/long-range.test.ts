@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.js';
-import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.js';
+import { FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.ts';
+import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.ts';
 import {
   accepted,
   range,
   rangeOp,
   shown,
-} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
+} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
 import {
   RangeRequest,
   RangeResponse,
   SortOrder,
   SortTarget,
   TxnRequest,
-} from '../../../../rpc/wire/index.js';
-import { RANGE_SLICED_ATTEMPTS } from '../limits.js';
-import { kvService } from './kv.js';
+} from '../../../../rpc/wire/index.ts';
+import { RANGE_SLICED_ATTEMPTS } from '../limits.ts';
+import { kvService } from './kv.ts';
 
 const RANGE = '/etcdserverpb.KV/Range';
 const VALUE_BYTES = 1000;

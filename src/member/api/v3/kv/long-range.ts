@@ -1,11 +1,11 @@
 /** A long Range response, which is read in slices at one revision and sent in the pieces it was read in. */
 
-import { PieceWriter } from '../../../../base/stdx/index.js';
-import { RangePage, type RangeRun } from '../../../../store/mvcc/index.js';
-import { endRange } from '../../../../store/state-machine/index.js';
-import type { ReadContext } from '../context.js';
-import { RANGE_SLICE_BYTES, RANGE_SLICE_VISITS } from '../limits.js';
-import { type Reading, SlicedRead } from './sliced-read.js';
+import { PieceWriter } from '../../../../base/stdx/index.ts';
+import { RangePage, type RangeRun } from '../../../../store/mvcc/index.ts';
+import { endRange } from '../../../../store/state-machine/index.ts';
+import type { ReadContext } from '../context.ts';
+import { RANGE_SLICE_BYTES, RANGE_SLICE_VISITS } from '../limits.ts';
+import { type Reading, SlicedRead } from './sliced-read.ts';
 
 /** Shared by all slices. */
 const slice = new RangePage(RANGE_SLICE_BYTES, RANGE_SLICE_VISITS);

@@ -1,15 +1,15 @@
 /** The KV service on a member that has little memory for responses. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.js';
-import { FakeConnection } from '../../../../../tests/support/fixtures/api/traffic-fixture.js';
-import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.js';
+import { FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.ts';
+import { FakeConnection } from '../../../../../tests/support/fixtures/api/traffic-fixture.ts';
+import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.ts';
 import {
   accepted,
   range,
   rangeOp,
-} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { encodeUtf8 } from '../../../../base/stdx/index.js';
+} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { encodeUtf8 } from '../../../../base/stdx/index.ts';
 import {
   Compare,
   CompareTarget,
@@ -22,8 +22,8 @@ import {
   SortOrder,
   SortTarget,
   TxnRequest,
-} from '../../../../rpc/wire/index.js';
-import { kvService } from './kv.js';
+} from '../../../../rpc/wire/index.ts';
+import { kvService } from './kv.ts';
 
 const ROOM_BYTES = 4_000_000;
 const ALL = { key: 'k', rangeEnd: 'l' };

@@ -1,14 +1,14 @@
 /** Four paths read a range request, each with its own code for speed. A new field must have the same effect on all of them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.js';
+import { ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.ts';
 import {
   accepted,
   bytes,
   putOp,
   range,
-} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { Status } from '../../../../rpc/transport/index.js';
+} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { Status } from '../../../../rpc/transport/index.ts';
 import {
   RangeRequest,
   RangeResponse,
@@ -18,8 +18,8 @@ import {
   SortTarget,
   TxnRequest,
   TxnResponse,
-} from '../../../../rpc/wire/index.js';
-import { kvService } from './kv.js';
+} from '../../../../rpc/wire/index.ts';
+import { kvService } from './kv.ts';
 
 const ALL = range({ key: 'a', rangeEnd: 'e', serializable: true });
 

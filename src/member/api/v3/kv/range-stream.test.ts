@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.js';
+import { FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.ts';
 import {
   accepted,
   bytes,
   range,
   shown,
-} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { Prng } from '../../../../base/stdx/index.js';
+} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { Prng } from '../../../../base/stdx/index.ts';
 import {
   RangeRequest,
   RangeResponse,
   RangeStreamResponse,
   SortOrder,
   SortTarget,
-} from '../../../../rpc/wire/index.js';
-import { RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS } from '../limits.js';
-import { kvService } from './kv.js';
+} from '../../../../rpc/wire/index.ts';
+import { RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS } from '../limits.ts';
+import { kvService } from './kv.ts';
 
 const STREAM = '/etcdserverpb.KV/RangeStream';
 const RANGE = '/etcdserverpb.KV/Range';

@@ -7,8 +7,8 @@
  * So the range is counted first, which holds no memory, unlike keeping a piece back.
  */
 
-import { assert, type ByteWriter, copyOf, type Loading } from '../../../../base/stdx/index.js';
-import { type MethodHandler, Status, type StreamCall } from '../../../../rpc/transport/index.js';
+import { assert, type ByteWriter, copyOf, type Loading } from '../../../../base/stdx/index.ts';
+import { type MethodHandler, Status, type StreamCall } from '../../../../rpc/transport/index.ts';
 import {
   beginLength,
   endLength,
@@ -17,17 +17,17 @@ import {
   type Refusal,
   SortOrder,
   SortTarget,
-} from '../../../../rpc/wire/index.js';
-import { RangePage, RangeQuery, type RangeRun } from '../../../../store/mvcc/index.js';
+} from '../../../../rpc/wire/index.ts';
+import { RangePage, RangeQuery, type RangeRun } from '../../../../store/mvcc/index.ts';
 import {
   authReason,
   checkRange,
   endRange,
   fillQuery,
   loadKey,
-} from '../../../../store/state-machine/index.js';
-import { READ_BYTES_PER_COST, READ_COST, VISITS_PER_COST } from '../../fairness/limits.js';
-import type { Share } from '../../fairness/shares.js';
+} from '../../../../store/state-machine/index.ts';
+import { READ_BYTES_PER_COST, READ_COST, VISITS_PER_COST } from '../../fairness/limits.ts';
+import type { Share } from '../../fairness/shares.ts';
 import {
   type ApiContext,
   admit,
@@ -36,10 +36,10 @@ import {
   refuse,
   refuseMalformedMessage,
   tooLongFor,
-} from '../context.js';
-import { RANGE_STREAM_CLAIM_BYTES, RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS } from '../limits.js';
-import { waitForDisk } from '../wait-for-disk.js';
-import { whenReadable } from '../when-readable.js';
+} from '../context.ts';
+import { RANGE_STREAM_CLAIM_BYTES, RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS } from '../limits.ts';
+import { waitForDisk } from '../wait-for-disk.ts';
+import { whenReadable } from '../when-readable.ts';
 
 const CUSTOM_SORT: Refusal = {
   code: Status.UNIMPLEMENTED,

@@ -3,36 +3,36 @@
  * static checks come first.
  */
 
-import { attempt, BLOCK_BYTES, copyOf } from '../../../../base/stdx/index.js';
-import type { ServerCall } from '../../../../rpc/transport/index.js';
-import { RangeRequestView, Reason, type Refusal } from '../../../../rpc/wire/index.js';
-import type { Credentials } from '../../../../store/auth/index.js';
+import { attempt, BLOCK_BYTES, copyOf } from '../../../../base/stdx/index.ts';
+import type { ServerCall } from '../../../../rpc/transport/index.ts';
+import { RangeRequestView, Reason, type Refusal } from '../../../../rpc/wire/index.ts';
+import type { Credentials } from '../../../../store/auth/index.ts';
 import {
   RangePage,
   RangeQuery,
   type RangeRun,
   type SortOrder,
   type SortTarget,
-} from '../../../../store/mvcc/index.js';
+} from '../../../../store/mvcc/index.ts';
 import {
   authReason,
   checkSortTarget,
   endRange,
   sortTargetOf,
-} from '../../../../store/state-machine/index.js';
-import { READ_BYTES_PER_COST, READ_COST, VISITS_PER_COST } from '../../fairness/limits.js';
-import { knownCaller } from '../auth/credentials.js';
-import { admit, emptyScratch, type ReadContext, refuse } from '../context.js';
+} from '../../../../store/state-machine/index.ts';
+import { READ_BYTES_PER_COST, READ_COST, VISITS_PER_COST } from '../../fairness/limits.ts';
+import { knownCaller } from '../auth/credentials.ts';
+import { admit, emptyScratch, type ReadContext, refuse } from '../context.ts';
 import {
   RANGE_SLICED_ATTEMPTS,
   RANGE_START_BYTES,
   RANGE_START_VISITS,
   SHOWN_KEY_BYTES_MAX,
-} from '../limits.js';
-import { waitForDisk } from '../wait-for-disk.js';
-import { whenReadable } from '../when-readable.js';
-import { LongRange } from './long-range.js';
-import type { Reading } from './sliced-read.js';
+} from '../limits.ts';
+import { waitForDisk } from '../wait-for-disk.ts';
+import { whenReadable } from '../when-readable.ts';
+import { LongRange } from './long-range.ts';
+import type { Reading } from './sliced-read.ts';
 
 /** The revision and term in a response's header may be longer the next time. */
 const HEADER_GROWTH_BYTES = 16;

@@ -1,17 +1,17 @@
 /** Puts the optional rate limits in front of the KV service. */
-import { EMPTY_BYTES } from '../../../../base/stdx/index.js';
-import type { MethodHandler, ServerCall, StreamCall, UnaryHandler } from '../../../../rpc/transport/index.js';
+import { EMPTY_BYTES } from '../../../../base/stdx/index.ts';
+import type { MethodHandler, ServerCall, StreamCall, UnaryHandler } from '../../../../rpc/transport/index.ts';
 import {
   DeleteRangeRequest,
   PutRequest,
   RangeRequest,
   Reason,
   type TxnRequest,
-} from '../../../../rpc/wire/index.js';
-import { type KeyRange, RateLimiter, type RateLimits } from '../../fairness/rate-limits.js';
-import { identify } from '../auth/credentials.js';
-import { type ReadContext, refuse, refuseMalformed, refuseOverloaded } from '../context.js';
-import { decodeTxn } from './kv.js';
+} from '../../../../rpc/wire/index.ts';
+import { type KeyRange, RateLimiter, type RateLimits } from '../../fairness/rate-limits.ts';
+import { identify } from '../auth/credentials.ts';
+import { type ReadContext, refuse, refuseMalformed, refuseOverloaded } from '../context.ts';
+import { decodeTxn } from './kv.ts';
 
 type KeysOf = (buf: Uint8Array, start: number, end: number) => readonly KeyRange[];
 

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.js';
-import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.js';
+import { FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.ts';
+import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.ts';
 import {
   accepted,
   compare,
   rangeOp,
-} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { CompareResult, CompareTarget, TxnRequest, TxnResponse } from '../../../../rpc/wire/index.js';
-import { Reason } from '../../../../rpc/wire/refusal.js';
-import { RANGE_SLICED_ATTEMPTS } from '../limits.js';
-import { kvService } from './kv.js';
+} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
+import { CompareResult, CompareTarget, TxnRequest, TxnResponse } from '../../../../rpc/wire/index.ts';
+import { Reason } from '../../../../rpc/wire/refusal.ts';
+import { RANGE_SLICED_ATTEMPTS } from '../limits.ts';
+import { kvService } from './kv.ts';
 
 const KEYS = 5000;
 const ALL = { key: 'k', rangeEnd: 'l' };

@@ -2,10 +2,10 @@
  * Serves a read-only transaction. One that reads very many keys runs in slices, all at the revision at which it began.
  */
 
-import { ByteWriter } from '../../../../base/stdx/index.js';
-import type { ServerCall } from '../../../../rpc/transport/index.js';
-import type { Refusal, TxnRequest } from '../../../../rpc/wire/index.js';
-import type { Credentials } from '../../../../store/auth/index.js';
+import { ByteWriter } from '../../../../base/stdx/index.ts';
+import type { ServerCall } from '../../../../rpc/transport/index.ts';
+import type { Refusal, TxnRequest } from '../../../../rpc/wire/index.ts';
+import type { Credentials } from '../../../../store/auth/index.ts';
 import {
   authReason,
   isSerializableTxn,
@@ -13,15 +13,15 @@ import {
   ResponseBuilder,
   type Slices,
   unlessLoading,
-} from '../../../../store/state-machine/index.js';
-import { READ_BYTES_PER_COST, READ_COST, SMALL_RESPONSE_BYTES } from '../../fairness/limits.js';
-import { TXN_COPIES } from '../../fairness/traffic.js';
-import { emptyScratch, type ReadContext, refuse, tooLongFor } from '../context.js';
-import { RANGE_SLICED_ATTEMPTS, TXN_ITEM_BYTES, TXN_START_BYTES } from '../limits.js';
-import { waitForDisk } from '../wait-for-disk.js';
-import { whenReadable } from '../when-readable.js';
-import { type Reading, SlicedRead } from './sliced-read.js';
-import { estimateTxn } from './txn-estimate.js';
+} from '../../../../store/state-machine/index.ts';
+import { READ_BYTES_PER_COST, READ_COST, SMALL_RESPONSE_BYTES } from '../../fairness/limits.ts';
+import { TXN_COPIES } from '../../fairness/traffic.ts';
+import { emptyScratch, type ReadContext, refuse, tooLongFor } from '../context.ts';
+import { RANGE_SLICED_ATTEMPTS, TXN_ITEM_BYTES, TXN_START_BYTES } from '../limits.ts';
+import { waitForDisk } from '../wait-for-disk.ts';
+import { whenReadable } from '../when-readable.ts';
+import { type Reading, SlicedRead } from './sliced-read.ts';
+import { estimateTxn } from './txn-estimate.ts';
 
 const OWN_BYTES = 4096;
 

@@ -1,15 +1,15 @@
 /** A read that takes several event-loop iterations, and claims memory as its response grows or moves it to a file. */
 
-import { BLOCK_BYTES, type Loading, type Piece } from '../../../../base/stdx/index.js';
-import type { ServerCall } from '../../../../rpc/transport/index.js';
-import { Reason, type Refusal } from '../../../../rpc/wire/index.js';
-import { overloaded } from '../../../server/index.js';
-import type { LongRead } from '../../fairness/read-queue.js';
-import type { ResponseFile } from '../../fairness/response-files.js';
-import type { Share } from '../../fairness/shares.js';
-import { authRevisionOf, type ReadContext, refuse, tooLongFor } from '../context.js';
-import { AT_ONCE_MS_MAX } from '../limits.js';
-import { refusesLoads, waitForDisk } from '../wait-for-disk.js';
+import { BLOCK_BYTES, type Loading, type Piece } from '../../../../base/stdx/index.ts';
+import type { ServerCall } from '../../../../rpc/transport/index.ts';
+import { Reason, type Refusal } from '../../../../rpc/wire/index.ts';
+import { overloaded } from '../../../server/index.ts';
+import type { LongRead } from '../../fairness/read-queue.ts';
+import type { ResponseFile } from '../../fairness/response-files.ts';
+import type { Share } from '../../fairness/shares.ts';
+import { authRevisionOf, type ReadContext, refuse, tooLongFor } from '../context.ts';
+import { AT_ONCE_MS_MAX } from '../limits.ts';
+import { refusesLoads, waitForDisk } from '../wait-for-disk.ts';
 
 export interface Reading {
   readonly call: ServerCall;

@@ -1,8 +1,8 @@
 /** Finds out what a transaction will read, before it is run. */
 
-import { compareBytes, type KeySpan, spanOfRange } from '../../../../base/stdx/index.js';
-import { RangeRequest, RequestOp, type TxnRequest } from '../../../../rpc/wire/index.js';
-import type { Store } from '../../../../store/mvcc/index.js';
+import { compareBytes, type KeySpan, spanOfRange } from '../../../../base/stdx/index.ts';
+import { RangeRequest, RequestOp, type TxnRequest } from '../../../../rpc/wire/index.ts';
+import type { Store } from '../../../../store/mvcc/index.ts';
 
 export interface TxnEstimate {
   /** Compares and operations, in all branches. */

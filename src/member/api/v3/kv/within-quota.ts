@@ -1,8 +1,8 @@
 /** The check of the storage quota, the memory and the disk, which comes first for a request that adds to the store. */
 
-import type { ServerCall } from '../../../../rpc/transport/index.js';
-import { Reason } from '../../../../rpc/wire/index.js';
-import { type ApiContext, refuse } from '../context.js';
+import type { ServerCall } from '../../../../rpc/transport/index.ts';
+import { Reason } from '../../../../rpc/wire/index.ts';
+import { type ApiContext, refuse } from '../context.ts';
 
 /**
  * Returns whether the request fits. If not, the call fails after the alarm is raised, so that the caller then sees the

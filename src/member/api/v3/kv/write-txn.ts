@@ -4,16 +4,16 @@
  * loaded first, so that they delay this call alone, and not all later entries.
  */
 
-import type { ServerCall } from '../../../../rpc/transport/index.js';
-import type { RequestKind, TxnRequest } from '../../../../rpc/wire/index.js';
-import type { Credentials } from '../../../../store/auth/index.js';
-import { RANGE_DELETE_COST, WRITE_COST, WRITTEN_BYTES_PER_COST } from '../../fairness/limits.js';
-import { identify } from '../auth/credentials.js';
-import { type ApiContext, refuse, tooLongFor } from '../context.js';
-import { propose } from '../propose.js';
-import { waitForDisk } from '../wait-for-disk.js';
-import { readInTurn } from './read-txn.js';
-import { estimateTxn, readsOf } from './txn-estimate.js';
+import type { ServerCall } from '../../../../rpc/transport/index.ts';
+import type { RequestKind, TxnRequest } from '../../../../rpc/wire/index.ts';
+import type { Credentials } from '../../../../store/auth/index.ts';
+import { RANGE_DELETE_COST, WRITE_COST, WRITTEN_BYTES_PER_COST } from '../../fairness/limits.ts';
+import { identify } from '../auth/credentials.ts';
+import { type ApiContext, refuse, tooLongFor } from '../context.ts';
+import { propose } from '../propose.ts';
+import { waitForDisk } from '../wait-for-disk.ts';
+import { readInTurn } from './read-txn.ts';
+import { estimateTxn, readsOf } from './txn-estimate.ts';
 
 /** A value that is written again is also copied for the watchers, on every member. */
 const KEPT_VALUE_COPIES = 2;

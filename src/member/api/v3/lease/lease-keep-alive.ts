@@ -3,12 +3,12 @@
  * others are in progress, are renewed together, because a client sends all its leases on one stream.
  */
 
-import { Status, type StreamCall } from '../../../../rpc/transport/index.js';
-import { LeaseKeepAliveRequest, Reason, type Refusal } from '../../../../rpc/wire/index.js';
-import { refusalNow } from '../auth/credentials.js';
-import { type ApiContext, emptyScratch, refuse, refuseMalformedMessage } from '../context.js';
-import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.js';
-import { KEEP_ALIVES_WAITING_MAX } from '../limits.js';
+import { Status, type StreamCall } from '../../../../rpc/transport/index.ts';
+import { LeaseKeepAliveRequest, Reason, type Refusal } from '../../../../rpc/wire/index.ts';
+import { refusalNow } from '../auth/credentials.ts';
+import { type ApiContext, emptyScratch, refuse, refuseMalformedMessage } from '../context.ts';
+import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.ts';
+import { KEEP_ALIVES_WAITING_MAX } from '../limits.ts';
 
 export class KeepAliveStream implements LeaderDependent {
   readonly #context: ApiContext;

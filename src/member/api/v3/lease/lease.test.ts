@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.js';
-import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.js';
-import { encodeUtf8 } from '../../../../base/stdx/index.js';
+import { FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.ts';
+import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.ts';
+import { encodeUtf8 } from '../../../../base/stdx/index.ts';
 import {
   encodeLeaseKeys,
   LeaseGrantRequest,
@@ -17,11 +17,11 @@ import {
   type Refusal,
   RequestKind,
   TxnRequest,
-} from '../../../../rpc/wire/index.js';
-import { restoreLeases } from '../../../../store/state-machine/apply-lease.js';
-import type { LeaseTimeToLive } from '../../../server/index.js';
-import type { ApiContext } from '../context.js';
-import { leaseService } from './lease.js';
+} from '../../../../rpc/wire/index.ts';
+import { restoreLeases } from '../../../../store/state-machine/apply-lease.ts';
+import type { LeaseTimeToLive } from '../../../server/index.ts';
+import type { ApiContext } from '../context.ts';
+import { leaseService } from './lease.ts';
 
 interface Asked {
   readonly ids: readonly bigint[];

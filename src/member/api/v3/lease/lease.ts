@@ -1,7 +1,7 @@
 /** etcdserverpb.Lease: keys that vanish unless someone keeps them alive. */
 
-import { joinPieces, lengthOfPieces } from '../../../../base/stdx/index.js';
-import type { MethodHandler, ServerCall } from '../../../../rpc/transport/index.js';
+import { joinPieces, lengthOfPieces } from '../../../../base/stdx/index.ts';
+import type { MethodHandler, ServerCall } from '../../../../rpc/transport/index.ts';
 import {
   LeaseGrantRequest,
   LeaseLeasesRequest,
@@ -11,21 +11,21 @@ import {
   LeaseTimeToLiveResponse,
   RequestKind,
   type ResponseHeader,
-} from '../../../../rpc/wire/index.js';
-import type { Credentials } from '../../../../store/auth/index.js';
-import { authReason, LEASE_GRANT_COST } from '../../../../store/state-machine/index.js';
-import { movesOn } from '../../../server/index.js';
-import { READ_COST, SMALL_RESPONSE_BYTES } from '../../fairness/limits.js';
-import { identify, refusalNow, whenTokenKnown } from '../auth/credentials.js';
-import { type ApiContext, admit, emptyScratch, refuse, tooLongFor } from '../context.js';
-import { withinQuota } from '../kv/within-quota.js';
-import { LeaderMonitor } from '../leader-monitor.js';
-import { headerOf } from '../maintenance/maintenance.js';
-import { propose } from '../propose.js';
-import { isTurnedAway } from '../turning-away.js';
-import { replyWith, unaryMethod } from '../unary.js';
-import { KeepAliveStream } from './lease-keep-alive.js';
-import { detachOrphans } from './orphans.js';
+} from '../../../../rpc/wire/index.ts';
+import type { Credentials } from '../../../../store/auth/index.ts';
+import { authReason, LEASE_GRANT_COST } from '../../../../store/state-machine/index.ts';
+import { movesOn } from '../../../server/index.ts';
+import { READ_COST, SMALL_RESPONSE_BYTES } from '../../fairness/limits.ts';
+import { identify, refusalNow, whenTokenKnown } from '../auth/credentials.ts';
+import { type ApiContext, admit, emptyScratch, refuse, tooLongFor } from '../context.ts';
+import { withinQuota } from '../kv/within-quota.ts';
+import { LeaderMonitor } from '../leader-monitor.ts';
+import { headerOf } from '../maintenance/maintenance.ts';
+import { propose } from '../propose.ts';
+import { isTurnedAway } from '../turning-away.ts';
+import { replyWith, unaryMethod } from '../unary.ts';
+import { KeepAliveStream } from './lease-keep-alive.ts';
+import { detachOrphans } from './orphans.ts';
 
 /** Keys up to this total size are copied into the response. */
 const COPIED_BYTES_MAX = 4096;

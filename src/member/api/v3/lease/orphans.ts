@@ -3,12 +3,12 @@
  * new lease only on the members that restart afterwards, and only they would delete it. So such keys first lose their lease by an
  * ordinary put, which every release and etcd apply alike.
  */
-import { decodeUtf8 } from '../../../../base/stdx/index.js';
-import type { ServerCall } from '../../../../rpc/transport/index.js';
-import { Compare, CompareResult, CompareTarget, PutRequest, RequestOp } from '../../../../rpc/wire/index.js';
-import { identify, refusalOf } from '../auth/credentials.js';
-import { type ApiContext, refuse } from '../context.js';
-import { CallerKv } from '../kv/caller-kv.js';
+import { decodeUtf8 } from '../../../../base/stdx/index.ts';
+import type { ServerCall } from '../../../../rpc/transport/index.ts';
+import { Compare, CompareResult, CompareTarget, PutRequest, RequestOp } from '../../../../rpc/wire/index.ts';
+import { identify, refusalOf } from '../auth/credentials.ts';
+import { type ApiContext, refuse } from '../context.ts';
+import { CallerKv } from '../kv/caller-kv.ts';
 
 /** A batch ends at this many bytes of keys, so that long keys do not make its entry too large. */
 const BATCH_BYTES = 64 * 1024;

@@ -4,9 +4,9 @@
  * view, in slices.
  */
 
-import { encodeUtf8, RunningCrc32c } from '../../../../base/stdx/index.js';
-import { type BackendSnapshot, TABLES, TableScan } from '../../../../store/mvcc/index.js';
-import { isAppliedRecord, isIdentityRecord } from '../../../../store/state-machine/index.js';
+import { encodeUtf8, RunningCrc32c } from '../../../../base/stdx/index.ts';
+import { type BackendSnapshot, TABLES, TableScan } from '../../../../store/mvcc/index.ts';
+import { isAppliedRecord, isIdentityRecord } from '../../../../store/state-machine/index.ts';
 
 export class BackendHash {
   readonly #view: BackendSnapshot;

@@ -1,6 +1,6 @@
 /** Maintenance.Downgrade validates, enables or cancels a downgrade by one minor version. */
 
-import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.js';
+import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.ts';
 import {
   DowngradeAction,
   DowngradeRequest,
@@ -10,10 +10,10 @@ import {
   type Refusal,
   RequestKind,
   type ResponseHeader,
-} from '../../../../rpc/wire/index.js';
-import { wouldUndoDowngrade } from '../../../server/index.js';
-import { type ApiContext, refuse } from '../context.js';
-import { replyWith, unaryMethod } from '../unary.js';
+} from '../../../../rpc/wire/index.ts';
+import { wouldUndoDowngrade } from '../../../server/index.ts';
+import { type ApiContext, refuse } from '../context.ts';
+import { replyWith, unaryMethod } from '../unary.ts';
 
 const WOULD_BE_UNDONE: Refusal = {
   code: Status.FAILED_PRECONDITION,

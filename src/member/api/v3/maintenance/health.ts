@@ -7,17 +7,17 @@ import {
   type ServerCall,
   Status,
   type StreamCall,
-} from '../../../../rpc/transport/index.js';
+} from '../../../../rpc/transport/index.ts';
 import {
   HealthCheckRequest,
   HealthCheckResponse,
   HealthListRequest,
   HealthListResponse,
   ServingStatus,
-} from '../../../../rpc/wire/index.js';
-import { type ApiContext, admit, refuseMalformedMessage } from '../context.js';
-import { replyWith, unaryMethod } from '../unary.js';
-import { knownFault, READYZ, runChecks } from './readiness.js';
+} from '../../../../rpc/wire/index.ts';
+import { type ApiContext, admit, refuseMalformedMessage } from '../context.ts';
+import { replyWith, unaryMethod } from '../unary.ts';
+import { knownFault, READYZ, runChecks } from './readiness.ts';
 
 const READINESS = 'readyz';
 /** How often the readiness is checked while somebody watches it. */

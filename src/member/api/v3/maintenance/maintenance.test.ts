@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.js';
+import { type FakeCall, ServiceFixture } from '../../../../../tests/support/fixtures/api/service-fixture.ts';
 import {
   accepted,
   CLUSTER_ID,
   MEMBER_ID,
   TERM,
-} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
+} from '../../../../../tests/support/fixtures/state-machine/state-machine-fixture.ts';
 import {
   AlarmAction,
   AlarmRequest,
@@ -33,10 +33,10 @@ import {
   ServingStatus,
   StatusRequest,
   StatusResponse,
-} from '../../../../rpc/wire/index.js';
-import { BackendHash } from './backend-hash.js';
-import { healthService } from './health.js';
-import { maintenanceService } from './maintenance.js';
+} from '../../../../rpc/wire/index.ts';
+import { BackendHash } from './backend-hash.ts';
+import { healthService } from './health.ts';
+import { maintenanceService } from './maintenance.ts';
 
 const SELF = { id: MEMBER_ID, name: 'm', peerUrls: ['http://p'], clientUrls: ['http://c'], isLearner: false };
 

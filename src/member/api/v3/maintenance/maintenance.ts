@@ -1,8 +1,8 @@
 /** etcdserverpb.Maintenance: the state of this member. Needs no leader and no quorum. */
 
-import { databaseSizeFields, defragmentationFields, durationText } from '../../../../base/platform/index.js';
-import { attempt } from '../../../../base/stdx/index.js';
-import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.js';
+import { databaseSizeFields, defragmentationFields, durationText } from '../../../../base/platform/index.ts';
+import { attempt } from '../../../../base/stdx/index.ts';
+import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.ts';
 import {
   AlarmAction,
   AlarmRequest,
@@ -20,16 +20,16 @@ import {
   type ResponseHeader,
   StatusRequest,
   StatusResponse,
-} from '../../../../rpc/wire/index.js';
-import type { Backend, BackendSnapshot } from '../../../../store/mvcc/index.js';
-import { alarmName } from '../../../../store/state-machine/index.js';
-import { identify, type Needed, refusalOf } from '../auth/credentials.js';
-import { type ApiContext, refuse } from '../context.js';
-import { replyWith, unaryMethod } from '../unary.js';
-import { awaitLoad, refuseForHungDisk, refusesLoads, waitForDisk } from '../wait-for-disk.js';
-import { BackendHash } from './backend-hash.js';
-import { downgradeMethod } from './downgrade.js';
-import { knownFault } from './readiness.js';
+} from '../../../../rpc/wire/index.ts';
+import type { Backend, BackendSnapshot } from '../../../../store/mvcc/index.ts';
+import { alarmName } from '../../../../store/state-machine/index.ts';
+import { identify, type Needed, refusalOf } from '../auth/credentials.ts';
+import { type ApiContext, refuse } from '../context.ts';
+import { replyWith, unaryMethod } from '../unary.ts';
+import { awaitLoad, refuseForHungDisk, refusesLoads, waitForDisk } from '../wait-for-disk.ts';
+import { BackendHash } from './backend-hash.ts';
+import { downgradeMethod } from './downgrade.ts';
+import { knownFault } from './readiness.ts';
 
 /** The records hashed between two yields. They take a millisecond or two. */
 const HASH_RECORDS_PER_TURN = 2000;

@@ -1,6 +1,6 @@
 /** The checks of liveness and readiness, which the HTTP endpoints, the gRPC health service and the status share. */
-import { AlarmType } from '../../../../rpc/wire/index.js';
-import type { ApiContext } from '../context.js';
+import { AlarmType } from '../../../../rpc/wire/index.ts';
+import type { ApiContext } from '../context.ts';
 
 const DISK_STALLED = 'the disk of this member is stalled, and lacks committed entries';
 const CUT_OFF = 'this member is cut off from the leader, and sends its clients elsewhere';

@@ -4,7 +4,7 @@
  * The work runs in slices between other requests, and pauses while the caller is slow.
  */
 
-import type { Clock, Timer } from '../../../../base/platform/index.js';
+import type { Clock, Timer } from '../../../../base/platform/index.ts';
 import {
   attempt,
   BLOCK_BYTES,
@@ -14,10 +14,10 @@ import {
   type Loading,
   type MemoryPiece,
   takeBlock,
-} from '../../../../base/stdx/index.js';
-import { Status, type StreamCall } from '../../../../rpc/transport/index.js';
-import { SnapshotFileWriter } from '../../../../store/formats/index.js';
-import type { BackendSnapshot } from '../../../../store/mvcc/index.js';
+} from '../../../../base/stdx/index.ts';
+import { Status, type StreamCall } from '../../../../rpc/transport/index.ts';
+import { SnapshotFileWriter } from '../../../../store/formats/index.ts';
+import type { BackendSnapshot } from '../../../../store/mvcc/index.ts';
 import {
   SNAPSHOT_BLOB_BYTES,
   SNAPSHOT_MEASURE_RECORDS,
@@ -25,7 +25,7 @@ import {
   SNAPSHOT_SLICE_RECORDS,
   SNAPSHOT_STALL_MS,
   SNAPSHOT_UNHASHED_BYTES_MAX,
-} from '../limits.js';
+} from '../limits.ts';
 
 /** A running SHA-256. */
 export interface Digest {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.js';
-import type { ServerCall } from '../../../../rpc/transport/index.js';
-import { SNAPSHOT_WAIT_MS } from '../limits.js';
-import { SnapshotTurns } from './snapshot-turns.js';
+import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.ts';
+import type { ServerCall } from '../../../../rpc/transport/index.ts';
+import { SNAPSHOT_WAIT_MS } from '../limits.ts';
+import { SnapshotTurns } from './snapshot-turns.ts';
 
 function setUp() {
   const clock = new ManualClock();

@@ -1,7 +1,7 @@
 /** Limits the snapshots that are sent at the same time. Further calls wait, in order. */
-import type { Clock, Timer } from '../../../../base/platform/index.js';
-import type { ServerCall } from '../../../../rpc/transport/index.js';
-import { SNAPSHOT_WAIT_MS } from '../limits.js';
+import type { Clock, Timer } from '../../../../base/platform/index.ts';
+import type { ServerCall } from '../../../../rpc/transport/index.ts';
+import { SNAPSHOT_WAIT_MS } from '../limits.ts';
 
 export class SnapshotTurns {
   readonly #clock: Clock;

@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { mock, test } from 'node:test';
-import { FakeCall } from '../../../../../tests/support/fixtures/api/service-fixture.js';
-import type { Timer } from '../../../../base/platform/index.js';
-import { concatBytes, encodeUtf8 } from '../../../../base/stdx/index.js';
-import type { MethodHandler } from '../../../../rpc/transport/index.js';
-import { Reason, SnapshotResponse } from '../../../../rpc/wire/index.js';
-import { BoltFile, bytesSource } from '../../../../store/bolt/index.js';
-import type { BackendSnapshot } from '../../../../store/mvcc/index.js';
-import { MemoryBackend } from '../../../../store/storage/index.js';
-import { MemberCounters, type ReadContinuation } from '../../../server/index.js';
-import type { ApiContext } from '../context.js';
+import { FakeCall } from '../../../../../tests/support/fixtures/api/service-fixture.ts';
+import type { Timer } from '../../../../base/platform/index.ts';
+import { concatBytes, encodeUtf8 } from '../../../../base/stdx/index.ts';
+import type { MethodHandler } from '../../../../rpc/transport/index.ts';
+import { Reason, SnapshotResponse } from '../../../../rpc/wire/index.ts';
+import { BoltFile, bytesSource } from '../../../../store/bolt/index.ts';
+import type { BackendSnapshot } from '../../../../store/mvcc/index.ts';
+import { MemoryBackend } from '../../../../store/storage/index.ts';
+import { MemberCounters, type ReadContinuation } from '../../../server/index.ts';
+import type { ApiContext } from '../context.ts';
 import {
   SNAPSHOT_ASK_AGAIN_MS,
   SNAPSHOT_BLOB_BYTES,
   SNAPSHOT_STALL_MS,
   SNAPSHOT_STREAMS_MAX,
-} from '../limits.js';
-import { snapshotService } from './snapshot.js';
-import { type Digest, SnapshotStream } from './snapshot-stream.js';
+} from '../limits.ts';
+import { snapshotService } from './snapshot.ts';
+import { type Digest, SnapshotStream } from './snapshot-stream.ts';
 
 const newSha256 = () => createHash('sha256');
 

@@ -1,22 +1,22 @@
 /** Maintenance.Snapshot: this member's state as a file that etcdctl saves and etcdutl or quoinutl restores. */
 
-import { bytesText, durationText } from '../../../../base/platform/index.js';
-import { attempt, DamageError, Status } from '../../../../base/stdx/index.js';
-import type { MethodHandler, StreamCall } from '../../../../rpc/transport/index.js';
-import { CONSISTENCY_METADATA, Reason, SnapshotRequest } from '../../../../rpc/wire/index.js';
-import type { Backend, BackendSnapshot } from '../../../../store/mvcc/index.js';
-import { readStatePoint } from '../../../../store/state-machine/index.js';
-import { afterLoad } from '../../../server/index.js';
-import { identify, refusalOf } from '../auth/credentials.js';
-import { type ApiContext, refuse, refuseMalformedMessage } from '../context.js';
+import { bytesText, durationText } from '../../../../base/platform/index.ts';
+import { attempt, DamageError, Status } from '../../../../base/stdx/index.ts';
+import type { MethodHandler, StreamCall } from '../../../../rpc/transport/index.ts';
+import { CONSISTENCY_METADATA, Reason, SnapshotRequest } from '../../../../rpc/wire/index.ts';
+import type { Backend, BackendSnapshot } from '../../../../store/mvcc/index.ts';
+import { readStatePoint } from '../../../../store/state-machine/index.ts';
+import { afterLoad } from '../../../server/index.ts';
+import { identify, refusalOf } from '../auth/credentials.ts';
+import { type ApiContext, refuse, refuseMalformedMessage } from '../context.ts';
 import {
   RESPONSE_BYTES_PER_SNAPSHOT,
   SNAPSHOT_ASK_AGAIN_MS,
   SNAPSHOT_STREAMS_MAX,
   SNAPSHOT_VIEW_POLL_MS,
-} from '../limits.js';
-import { type Digest, SnapshotStream } from './snapshot-stream.js';
-import { SnapshotTurns } from './snapshot-turns.js';
+} from '../limits.ts';
+import { type Digest, SnapshotStream } from './snapshot-stream.ts';
+import { SnapshotTurns } from './snapshot-turns.ts';
 
 export interface SnapshotServiceParts {
   readonly backend: Backend;

@@ -1,15 +1,15 @@
 /** A watcher as its client knows it. The store delivers to it, and it passes that on to its stream. */
-import type { PieceFile } from '../../../../base/stdx/index.js';
-import type { WatchCreateRequest } from '../../../../rpc/wire/index.js';
+import type { PieceFile } from '../../../../base/stdx/index.ts';
+import type { WatchCreateRequest } from '../../../../rpc/wire/index.ts';
 import type {
   EventPieces,
   LongEvents,
   Watcher,
   WatchReader,
   WatchSink,
-} from '../../../../store/mvcc/index.js';
-import type { ResponseFile } from '../../fairness/response-files.js';
-import { compactWatchId, type WatchId } from './watch-response.js';
+} from '../../../../store/mvcc/index.ts';
+import type { ResponseFile } from '../../fairness/response-files.ts';
+import { compactWatchId, type WatchId } from './watch-response.ts';
 
 export interface WatcherStream extends WatchReader {
   readonly partBytes: number;

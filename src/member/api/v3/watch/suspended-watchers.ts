@@ -2,11 +2,11 @@
  * The watchers of one stream whose user has lost the permission. Tools delete a role and create it again, so a watcher waits
  * for a while, and then continues at its first withheld event. The stream's other watchers go on meanwhile.
  */
-import type { Clock, Timer } from '../../../../base/platform/index.js';
-import type { Refusal } from '../../../../rpc/wire/index.js';
-import type { WatchSpec } from '../../../../store/mvcc/index.js';
-import { LOG_IN_AGAIN } from '../auth/credentials.js';
-import type { StreamWatcher } from './stream-watcher.js';
+import type { Clock, Timer } from '../../../../base/platform/index.ts';
+import type { Refusal } from '../../../../rpc/wire/index.ts';
+import type { WatchSpec } from '../../../../store/mvcc/index.ts';
+import { LOG_IN_AGAIN } from '../auth/credentials.ts';
+import type { StreamWatcher } from './stream-watcher.ts';
 
 export const PERMISSION_WAIT_MS = 10_000;
 const CHECK_MS = 100;

@@ -1,8 +1,8 @@
 /** Slow readers: nothing is sent into a full transport, nothing is lost, and others do not notice. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type FakeCall, key, WatchFixture } from '../../../../../tests/support/fixtures/api/watch-fixture.js';
-import { Prng } from '../../../../base/stdx/index.js';
+import { type FakeCall, key, WatchFixture } from '../../../../../tests/support/fixtures/api/watch-fixture.ts';
+import { Prng } from '../../../../base/stdx/index.ts';
 
 test('while the transport is full no event is sent and no request read; afterwards the rest follows', () => {
   const f = new WatchFixture();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { key, WatchFixture } from '../../../../../tests/support/fixtures/api/watch-fixture.js';
+import { key, WatchFixture } from '../../../../../tests/support/fixtures/api/watch-fixture.ts';
 
 test('a half-closed stream ends once it has no watcher that can get events', () => {
   const f = new WatchFixture();

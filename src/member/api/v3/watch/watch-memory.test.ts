@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeTemporaryFiles } from '../../../../../tests/support/fixtures/api/fake-temporary-files.js';
-import { FakeConnection, limitedTraffic } from '../../../../../tests/support/fixtures/api/traffic-fixture.js';
-import { key, WatchFixture } from '../../../../../tests/support/fixtures/api/watch-fixture.js';
+import { FakeTemporaryFiles } from '../../../../../tests/support/fixtures/api/fake-temporary-files.ts';
+import { FakeConnection, limitedTraffic } from '../../../../../tests/support/fixtures/api/traffic-fixture.ts';
+import { key, WatchFixture } from '../../../../../tests/support/fixtures/api/watch-fixture.ts';
 
 const MB = 1_000_000;
 

@@ -1,11 +1,11 @@
 /** The memory for the responses of one watch stream. While there is none, its watchers fall behind and lose nothing. */
-import type { Clock, Timer } from '../../../../base/platform/index.js';
-import type { ServerCall } from '../../../../rpc/transport/index.js';
-import { READ_BYTES_PER_COST, SMALL_RESPONSE_BYTES } from '../../fairness/limits.js';
-import type { ResponseFile } from '../../fairness/response-files.js';
-import type { Share } from '../../fairness/shares.js';
-import type { Traffic } from '../../fairness/traffic.js';
-import { WATCH_CLAIM_MS } from '../limits.js';
+import type { Clock, Timer } from '../../../../base/platform/index.ts';
+import type { ServerCall } from '../../../../rpc/transport/index.ts';
+import { READ_BYTES_PER_COST, SMALL_RESPONSE_BYTES } from '../../fairness/limits.ts';
+import type { ResponseFile } from '../../fairness/response-files.ts';
+import type { Share } from '../../fairness/shares.ts';
+import type { Traffic } from '../../fairness/traffic.ts';
+import { WATCH_CLAIM_MS } from '../limits.ts';
 
 export class WatchMemory {
   isWaiting = false;

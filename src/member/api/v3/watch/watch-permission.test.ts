@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeTemporaryFiles } from '../../../../../tests/support/fixtures/api/fake-temporary-files.js';
-import { limitedTraffic } from '../../../../../tests/support/fixtures/api/traffic-fixture.js';
+import { FakeTemporaryFiles } from '../../../../../tests/support/fixtures/api/fake-temporary-files.ts';
+import { limitedTraffic } from '../../../../../tests/support/fixtures/api/traffic-fixture.ts';
 import {
   brief,
   type FakeCall,
   key,
   WatchFixture,
-} from '../../../../../tests/support/fixtures/api/watch-fixture.js';
-import { Status } from '../../../../base/stdx/index.js';
-import type { AuthStore } from '../../../../store/auth/index.js';
-import { PERMISSION_WAIT_MS } from './suspended-watchers.js';
+} from '../../../../../tests/support/fixtures/api/watch-fixture.ts';
+import { Status } from '../../../../base/stdx/index.ts';
+import type { AuthStore } from '../../../../store/auth/index.ts';
+import { PERMISSION_WAIT_MS } from './suspended-watchers.ts';
 
 const NONE = new Uint8Array();
 const DENIED = {

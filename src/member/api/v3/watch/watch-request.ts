@@ -1,6 +1,6 @@
 /** Watch requests, with their watch ids in full. */
-import { ByteReader } from '../../../../base/stdx/index.js';
-import { WatchRequest } from '../../../../rpc/wire/index.js';
+import { ByteReader } from '../../../../base/stdx/index.ts';
+import { WatchRequest } from '../../../../rpc/wire/index.ts';
 
 /** WatchRequest.create_request and its watch_id; WatchRequest.cancel_request and its watch_id. */
 const FIELD_CREATE = 1;

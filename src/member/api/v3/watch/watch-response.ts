@@ -3,10 +3,10 @@
  * 11 events. Written by hand into one scratch buffer for all streams; events are copied as they were encoded once.
  */
 
-import { ByteWriter } from '../../../../base/stdx/index.js';
-import type { ServerCall, StreamCall } from '../../../../rpc/transport/index.js';
-import type { EventPieces, LongEvents } from '../../../../store/mvcc/index.js';
-import type { WatchTimes } from './watch-times.js';
+import { ByteWriter } from '../../../../base/stdx/index.ts';
+import type { ServerCall, StreamCall } from '../../../../rpc/transport/index.ts';
+import type { EventPieces, LongEvents } from '../../../../store/mvcc/index.ts';
+import type { WatchTimes } from './watch-times.ts';
 
 const FIELD_WATCH_ID = 2;
 const FIELD_CREATED = 3;

@@ -6,10 +6,10 @@ import {
   FRAGMENT_BYTES,
   key,
   WatchFixture,
-} from '../../../../../tests/support/fixtures/api/watch-fixture.js';
-import { ByteWriter, encodeUtf8 } from '../../../../base/stdx/index.js';
-import { FilterType } from '../../../../rpc/wire/index.js';
-import { decodeWatchRequest } from './watch-request.js';
+} from '../../../../../tests/support/fixtures/api/watch-fixture.ts';
+import { ByteWriter, encodeUtf8 } from '../../../../base/stdx/index.ts';
+import { FilterType } from '../../../../rpc/wire/index.ts';
+import { decodeWatchRequest } from './watch-request.ts';
 
 const FROM_KEY = new Uint8Array(1);
 

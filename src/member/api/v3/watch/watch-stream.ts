@@ -5,10 +5,10 @@
  * and again before its first event after any change of users or roles.
  */
 
-import type { Clock, LogSink, Random, Timer } from '../../../../base/platform/index.js';
-import { compareBytes, copyOf, EMPTY_BYTES, MalformedError } from '../../../../base/stdx/index.js';
-import type { StreamCall } from '../../../../rpc/transport/index.js';
-import { Status } from '../../../../rpc/transport/index.js';
+import type { Clock, LogSink, Random, Timer } from '../../../../base/platform/index.ts';
+import { compareBytes, copyOf, EMPTY_BYTES, MalformedError } from '../../../../base/stdx/index.ts';
+import type { StreamCall } from '../../../../rpc/transport/index.ts';
+import { Status } from '../../../../rpc/transport/index.ts';
 import {
   endIdleWatchStream,
   FilterType,
@@ -16,28 +16,28 @@ import {
   type Refusal,
   WATCHER_DENIED,
   type WatchCreateRequest,
-} from '../../../../rpc/wire/index.js';
-import type { AuthStore } from '../../../../store/auth/index.js';
-import type { EventPieces, LongEvents, WatchableStore, WatchSpec } from '../../../../store/mvcc/index.js';
-import { bytesOfWatcher, EVENT_DELETE, EVENT_PUT } from '../../../../store/mvcc/index.js';
-import { overloaded } from '../../../server/index.js';
-import type { ResponseFile } from '../../fairness/response-files.js';
-import type { Traffic } from '../../fairness/traffic.js';
+} from '../../../../rpc/wire/index.ts';
+import type { AuthStore } from '../../../../store/auth/index.ts';
+import type { EventPieces, LongEvents, WatchableStore, WatchSpec } from '../../../../store/mvcc/index.ts';
+import { bytesOfWatcher, EVENT_DELETE, EVENT_PUT } from '../../../../store/mvcc/index.ts';
+import { overloaded } from '../../../server/index.ts';
+import type { ResponseFile } from '../../fairness/response-files.ts';
+import type { Traffic } from '../../fairness/traffic.ts';
 import {
   cancelReasonOf,
   LOG_IN_AGAIN,
   refusalOfOpenStream,
   type StreamUser,
   streamUserOf,
-} from '../auth/credentials.js';
-import { tooLongFor } from '../context.js';
-import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.js';
-import { WATCH_QUEUE_BYTES_HIGH } from '../limits.js';
-import { StreamWatcher, type WatcherStream } from './stream-watcher.js';
-import { SuspendedWatchers, type SuspendingStream } from './suspended-watchers.js';
-import { WatchMemory } from './watch-memory.js';
-import { decodeWatchRequest } from './watch-request.js';
-import type { WatchResponses } from './watch-response.js';
+} from '../auth/credentials.ts';
+import { tooLongFor } from '../context.ts';
+import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.ts';
+import { WATCH_QUEUE_BYTES_HIGH } from '../limits.ts';
+import { StreamWatcher, type WatcherStream } from './stream-watcher.ts';
+import { SuspendedWatchers, type SuspendingStream } from './suspended-watchers.ts';
+import { WatchMemory } from './watch-memory.ts';
+import { decodeWatchRequest } from './watch-request.ts';
+import type { WatchResponses } from './watch-response.ts';
 
 const PROGRESS_STEP_MS_MAX = 500;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { WatchTimes } from './watch-times.js';
+import { WatchTimes } from './watch-times.ts';
 
 test('a burst of responses is timed as a whole, and each has an even share', async () => {
   let now = 0;

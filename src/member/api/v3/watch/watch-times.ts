@@ -2,8 +2,8 @@
  * Measures how long watch responses take to build and pass to their connection. Each burst is timed as a whole, because
  * reading the clock for each response would be noticeable.
  */
-import type { Clock } from '../../../../base/platform/index.js';
-import { BucketHistogram, exponentialBounds } from '../../../../base/stdx/index.js';
+import type { Clock } from '../../../../base/platform/index.ts';
+import { BucketHistogram, exponentialBounds } from '../../../../base/stdx/index.ts';
 
 /** etcd's bounds. */
 const SECONDS = exponentialBounds(0.001, 2, 14);

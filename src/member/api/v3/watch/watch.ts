@@ -1,16 +1,16 @@
 /** etcdserverpb.Watch: change events as a stream of responses; one stream carries many watchers. */
 
-import type { Clock, Random } from '../../../../base/platform/index.js';
-import type { MethodHandler } from '../../../../rpc/transport/index.js';
-import type { WatchableStore } from '../../../../store/mvcc/index.js';
-import { knownUser, tokenOf, watchRefusal, whenTokenKnown } from '../auth/credentials.js';
-import { type ApiContext, admit } from '../context.js';
-import { LeaderMonitor } from '../leader-monitor.js';
-import { leavesStalledDisk } from '../turning-away.js';
-import { hungDiskRefusal, mayRefuseForDisk } from '../wait-for-disk.js';
-import { WatchResponses } from './watch-response.js';
-import { WatchStream, type WatchStreamParts } from './watch-stream.js';
-import type { WatchTimes } from './watch-times.js';
+import type { Clock, Random } from '../../../../base/platform/index.ts';
+import type { MethodHandler } from '../../../../rpc/transport/index.ts';
+import type { WatchableStore } from '../../../../store/mvcc/index.ts';
+import { knownUser, tokenOf, watchRefusal, whenTokenKnown } from '../auth/credentials.ts';
+import { type ApiContext, admit } from '../context.ts';
+import { LeaderMonitor } from '../leader-monitor.ts';
+import { leavesStalledDisk } from '../turning-away.ts';
+import { hungDiskRefusal, mayRefuseForDisk } from '../wait-for-disk.ts';
+import { WatchResponses } from './watch-response.ts';
+import { WatchStream, type WatchStreamParts } from './watch-stream.ts';
+import type { WatchTimes } from './watch-times.ts';
 
 /** etcd splits responses at its largest request size plus this. */
 const FRAGMENT_OVERHEAD_BYTES = 512 * 1024;

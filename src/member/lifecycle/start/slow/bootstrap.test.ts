@@ -5,12 +5,12 @@ import {
   MemberFixture,
   type Outcome,
   VERSIONS,
-} from '../../../../../tests/support/fixtures/server/member-fixture.js';
-import { DamageError, Prng } from '../../../../base/stdx/index.js';
-import { CRC32C, MemoryBackend, Wal } from '../../../../store/storage/index.js';
-import { NO_NETWORK, type Peer } from '../../../server/peer-network.js';
-import type { BootstrapOptions, NetworkIdentity } from '../bootstrap.js';
-import { BootstrapError } from '../bootstrap-error.js';
+} from '../../../../../tests/support/fixtures/server/member-fixture.ts';
+import { DamageError, Prng } from '../../../../base/stdx/index.ts';
+import { CRC32C, MemoryBackend, Wal } from '../../../../store/storage/index.ts';
+import { NO_NETWORK, type Peer } from '../../../server/peer-network.ts';
+import type { BootstrapOptions, NetworkIdentity } from '../bootstrap.ts';
+import { BootstrapError } from '../bootstrap-error.ts';
 
 const OTHER_URL = new Map([['m1', ['http://127.0.0.1:9999']]]);
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LinkedMembers, urlOf } from '../../../../../tests/support/fixtures/peer/linked-members.js';
-import { ChunkReader, snapshotOf } from '../../../../../tests/support/fixtures/peer/recorders.js';
-import { EMPTY_BYTES } from '../../../../base/stdx/index.js';
-import { Requests } from '../requests.js';
-import { RELAYED_REQUESTS_MAX } from './limits.js';
-import { KEY_HEADER } from './relayed-requests.js';
+import { LinkedMembers, urlOf } from '../../../../../tests/support/fixtures/peer/linked-members.ts';
+import { ChunkReader, snapshotOf } from '../../../../../tests/support/fixtures/peer/recorders.ts';
+import { EMPTY_BYTES } from '../../../../base/stdx/index.ts';
+import { Requests } from '../requests.ts';
+import { RELAYED_REQUESTS_MAX } from './limits.ts';
+import { KEY_HEADER } from './relayed-requests.ts';
 
 const DIRECT = [undefined, undefined];
 const VIA_3 = [3n, 3n];

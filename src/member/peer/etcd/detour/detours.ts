@@ -3,15 +3,15 @@
  * overdue streams. `route-keeper.ts` and `search.ts` choose a route, `routes.ts` sends requests by it, and `relay.ts` is the
  * third member's part.
  */
-import type { HttpCaller } from '../../../../base/platform/index.js';
-import type { FailoverReceiver } from '../../../server/index.js';
-import type { EtcdPeerEnvironment } from '../environment.js';
-import type { EtcdLink } from '../etcd-link.js';
-import type { LinkWatcher } from '../etcd-links.js';
-import { OVERDUE_HEARTBEATS } from './limits.js';
-import { Relay } from './relay.js';
-import { RouteKeeper } from './route-keeper.js';
-import type { RoutedLinks } from './routes.js';
+import type { HttpCaller } from '../../../../base/platform/index.ts';
+import type { FailoverReceiver } from '../../../server/index.ts';
+import type { EtcdPeerEnvironment } from '../environment.ts';
+import type { EtcdLink } from '../etcd-link.ts';
+import type { LinkWatcher } from '../etcd-links.ts';
+import { OVERDUE_HEARTBEATS } from './limits.ts';
+import { Relay } from './relay.ts';
+import { RouteKeeper } from './route-keeper.ts';
+import type { RoutedLinks } from './routes.ts';
 
 export interface DetoursParts {
   /** Its `http` must not follow detours, and neither must the pool. */

@@ -1,11 +1,11 @@
 /** Passes requests on between two members that cannot reach each other (docs/decisions/0025-a-broken-link.md). */
-import type { BodyFlow, HttpCall, HttpCaller, HttpCallHandlers } from '../../../../base/platform/index.js';
-import { idOf, incarnationRefusal, refusal } from '../admission.js';
-import type { EtcdPeerEnvironment } from '../environment.js';
-import type { EtcdLink } from '../etcd-link.js';
-import { type IncomingRequest, type PeerWriter, type Respond, readWhole } from '../incoming-request.js';
-import { REQUEST_BYTES_MAX } from '../limits.js';
-import { RELAYED_REQUEST_BYTES, RELAYED_REQUESTS_MAX } from './limits.js';
+import type { BodyFlow, HttpCall, HttpCaller, HttpCallHandlers } from '../../../../base/platform/index.ts';
+import { idOf, incarnationRefusal, refusal } from '../admission.ts';
+import type { EtcdPeerEnvironment } from '../environment.ts';
+import type { EtcdLink } from '../etcd-link.ts';
+import { type IncomingRequest, type PeerWriter, type Respond, readWhole } from '../incoming-request.ts';
+import { REQUEST_BYTES_MAX } from '../limits.ts';
+import { RELAYED_REQUEST_BYTES, RELAYED_REQUESTS_MAX } from './limits.ts';
 import {
   FOR_HEADER,
   KEY_HEADER,
@@ -14,7 +14,7 @@ import {
   type RelayedKind,
   relayedKindOf,
   VIA_HEADER,
-} from './relayed-requests.js';
+} from './relayed-requests.ts';
 
 const NO_ROUTE = 'this member has no direct link to that member';
 

@@ -5,7 +5,7 @@ import {
   INSTANCE_HEADER,
   PRIORITY_HEADER,
   PROBE_HEADER,
-} from '../admission.js';
+} from '../admission.ts';
 
 /** The ID of the target follows, and then the path of the request. */
 export const RELAY_PATH = '/quoin/via/';

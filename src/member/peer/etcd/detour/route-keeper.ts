@@ -1,6 +1,6 @@
 /** Keeps one peer on a route that works: it starts searches, takes a detour, and returns to the direct link. */
-import type { EtcdPeerEnvironment } from '../environment.js';
-import type { EtcdLink } from '../etcd-link.js';
+import type { EtcdPeerEnvironment } from '../environment.ts';
+import type { EtcdLink } from '../etcd-link.ts';
 import {
   CONFIRMING_PROBES,
   PROBE_ROUND_TRIPS,
@@ -9,8 +9,8 @@ import {
   RETURN_PROBES,
   RETURN_PROBES_MAX,
   SEARCH_PAUSE_ELECTIONS_MAX,
-} from './limits.js';
-import { isSameRoute, probeRoute, type Route, Search } from './search.js';
+} from './limits.ts';
+import { isSameRoute, probeRoute, type Route, Search } from './search.ts';
 
 export interface RouteKeeperParts {
   /** Its `http` must not follow detours. */

@@ -4,11 +4,11 @@ import type {
   HttpCaller,
   HttpCallHandlers,
   OutgoingRequest,
-} from '../../../../base/platform/index.js';
-import { incarnationHeaders } from '../admission.js';
-import type { EtcdPeerEnvironment } from '../environment.js';
-import type { EtcdLink } from '../etcd-link.js';
-import { KEY_HEADER, RELAY_PATH, relayedKindOf, VIA_HEADER } from './relayed-requests.js';
+} from '../../../../base/platform/index.ts';
+import { incarnationHeaders } from '../admission.ts';
+import type { EtcdPeerEnvironment } from '../environment.ts';
+import type { EtcdLink } from '../etcd-link.ts';
+import { KEY_HEADER, RELAY_PATH, relayedKindOf, VIA_HEADER } from './relayed-requests.ts';
 
 /** Returns a caller whose requests reach `peer` through the member at the other end of `relay`. */
 export function through(

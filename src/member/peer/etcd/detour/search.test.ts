@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.js';
-import { HttpWeb } from '../../../../../tests/support/fixtures/peer/http-web.js';
-import type { EtcdPeerEnvironment } from '../environment.js';
-import type { EtcdLink } from '../etcd-link.js';
-import { Search } from './search.js';
+import { ManualClock } from '../../../../../tests/support/fixtures/manual-clock.ts';
+import { HttpWeb } from '../../../../../tests/support/fixtures/peer/http-web.ts';
+import type { EtcdPeerEnvironment } from '../environment.ts';
+import type { EtcdLink } from '../etcd-link.ts';
+import { Search } from './search.ts';
 
 const CURRENT = { url: 'http://current:2380', relay: undefined };
 const OTHER = { url: 'http://other:2380', relay: undefined };

@@ -2,13 +2,13 @@
  * Probes all routes to a suspected peer at once, and decides whether its link is at fault. A peer that gets such a probe writes
  * to its streams, so streams that stay silent are broken, while a peer that was only slow or paused is heard again.
  */
-import type { Timer } from '../../../../base/platform/index.js';
-import type { EtcdPeerEnvironment } from '../environment.js';
-import type { EtcdLink } from '../etcd-link.js';
-import { probeRequest } from '../prober.js';
-import { Requests } from '../requests.js';
-import { PATIENCE_FACTOR } from './limits.js';
-import { through } from './routes.js';
+import type { Timer } from '../../../../base/platform/index.ts';
+import type { EtcdPeerEnvironment } from '../environment.ts';
+import type { EtcdLink } from '../etcd-link.ts';
+import { probeRequest } from '../prober.ts';
+import { Requests } from '../requests.ts';
+import { PATIENCE_FACTOR } from './limits.ts';
+import { through } from './routes.ts';
 
 /** A way to reach a peer. Without a relay, it is the direct link to `url`. */
 export interface Route {

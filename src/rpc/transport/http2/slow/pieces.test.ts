@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fakePieceFile } from '../../../../../tests/support/fixtures/api/fake-temporary-files.js';
-import { frame, type RawFrame, uint32 } from '../../../../../tests/support/fixtures/transport/raw-peer.js';
-import { resets, ServerFixture } from '../../../../../tests/support/fixtures/transport/server-fixture.js';
-import { concatBytes, equalBytes, movePieces, PieceWriter, Prng } from '../../../../base/stdx/index.js';
-import type { StreamCall } from '../../grpc/call.js';
-import { UnsentBytes } from '../../unsent-bytes.js';
-import { ErrorCode, FrameType } from '../frame.js';
-import { UNSENT_BYTES_MAX, WINDOW_BYTES_LIMIT } from '../limits.js';
+import { fakePieceFile } from '../../../../../tests/support/fixtures/api/fake-temporary-files.ts';
+import { frame, type RawFrame, uint32 } from '../../../../../tests/support/fixtures/transport/raw-peer.ts';
+import { resets, ServerFixture } from '../../../../../tests/support/fixtures/transport/server-fixture.ts';
+import { concatBytes, equalBytes, movePieces, PieceWriter, Prng } from '../../../../base/stdx/index.ts';
+import type { StreamCall } from '../../grpc/call.ts';
+import { UnsentBytes } from '../../unsent-bytes.ts';
+import { ErrorCode, FrameType } from '../frame.ts';
+import { UNSENT_BYTES_MAX, WINDOW_BYTES_LIMIT } from '../limits.ts';
 
 const LATER = '/test.Echo/Later';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MapBackend } from '../../../../../tests/support/fixtures/mvcc/map-backend.js';
+import { MapBackend } from '../../../../../tests/support/fixtures/mvcc/map-backend.ts';
 import {
   ByteWriter,
   concatBytes,
@@ -11,13 +11,13 @@ import {
   type MemoryPiece,
   type Piece,
   Prng,
-} from '../../../../base/stdx/index.js';
-import { EventType, WatchResponse } from '../../../../rpc/wire/index.js';
-import { Store } from '../../store.js';
-import type { EventPieces } from '../event-pieces.js';
-import { EVENT_DELETE, EVENT_PUT } from '../event-segment.js';
-import { WatchableStore } from '../watchable-store.js';
-import type { LongEvents, Watcher, WatchSink, WatchSpec } from '../watcher.js';
+} from '../../../../base/stdx/index.ts';
+import { EventType, WatchResponse } from '../../../../rpc/wire/index.ts';
+import { Store } from '../../store.ts';
+import type { EventPieces } from '../event-pieces.ts';
+import { EVENT_DELETE, EVENT_PUT } from '../event-segment.ts';
+import { WatchableStore } from '../watchable-store.ts';
+import type { LongEvents, Watcher, WatchSink, WatchSpec } from '../watcher.ts';
 
 const ALL = new Uint8Array(1);
 const NO_END = new Uint8Array(0);

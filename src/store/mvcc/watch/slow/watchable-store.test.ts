@@ -6,14 +6,14 @@ import {
   NO_END,
   Probe,
   Reader,
-} from '../../../../../tests/support/fixtures/mvcc/watch-fixture.js';
-import { compareBytes, encodeUtf8, Prng } from '../../../../base/stdx/index.js';
-import { EVENT_DELETE, EVENT_PUT } from '../event-segment.js';
-import type { Change } from '../history.conformance.js';
-import { NaiveHistory, randomChanges } from '../history.conformance.js';
-import { LOG_BYTES_AT_THE_FRONT } from '../limits.js';
-import { WatchableStore } from '../watchable-store.js';
-import type { WatchSpec } from '../watcher.js';
+} from '../../../../../tests/support/fixtures/mvcc/watch-fixture.ts';
+import { compareBytes, encodeUtf8, Prng } from '../../../../base/stdx/index.ts';
+import { EVENT_DELETE, EVENT_PUT } from '../event-segment.ts';
+import type { Change } from '../history.conformance.ts';
+import { NaiveHistory, randomChanges } from '../history.conformance.ts';
+import { LOG_BYTES_AT_THE_FRONT } from '../limits.ts';
+import { WatchableStore } from '../watchable-store.ts';
+import type { WatchSpec } from '../watcher.ts';
 
 const OPEN_END = new Uint8Array(1);
 

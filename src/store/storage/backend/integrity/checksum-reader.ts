@@ -1,9 +1,9 @@
 /** Verifies and removes the checksum of each record that is read. The manifest is hidden from scans. */
 
-import { EMPTY_BYTES } from '../../../../base/stdx/index.js';
-import { type BackendReader, TABLES, type Table } from '../../../mvcc/index.js';
-import { Coverage, isManifestRecord, MANIFEST_KEY, Manifest } from './manifest.js';
-import { type RecordChecksums, TRAILER_BYTES } from './record-checksums.js';
+import { EMPTY_BYTES } from '../../../../base/stdx/index.ts';
+import { type BackendReader, TABLES, type Table } from '../../../mvcc/index.ts';
+import { Coverage, isManifestRecord, MANIFEST_KEY, Manifest } from './manifest.ts';
+import { type RecordChecksums, TRAILER_BYTES } from './record-checksums.ts';
 
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 

@@ -3,7 +3,7 @@
  * conversion has come, so it resumes after a crash.
  */
 
-import { copyOf, EMPTY_BYTES } from '../../../../base/stdx/index.js';
+import { copyOf, EMPTY_BYTES } from '../../../../base/stdx/index.ts';
 import {
   type BackendReader,
   type BackendTransaction,
@@ -11,10 +11,10 @@ import {
   REVISION_KEY_BYTES,
   revisionHash,
   subOfRevisionKey,
-} from '../../../mvcc/index.js';
-import { PackedReader } from '../packs/packed-reader.js';
-import { CONVERTED_TABLES, Coverage, isManifestRecord, type Manifest } from './manifest.js';
-import { type RecordChecksums, TRAILER_BYTES } from './record-checksums.js';
+} from '../../../mvcc/index.ts';
+import { PackedReader } from '../packs/packed-reader.ts';
+import { CONVERTED_TABLES, Coverage, isManifestRecord, type Manifest } from './manifest.ts';
+import { type RecordChecksums, TRAILER_BYTES } from './record-checksums.ts';
 
 /** What a record costs besides its bytes, expressed in bytes. */
 const RECORD_COST_BYTES = 512;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DamageError, EMPTY_BYTES, encodeUtf8, Prng, successorOf } from '../../../../base/stdx/index.js';
-import { type BackendReader, Store, TABLES, type Table } from '../../../mvcc/index.js';
-import { CRC32C } from '../../wal/checksum.js';
-import { MemoryBackend } from '../memory-backend.js';
-import { VerifiedBackend } from '../verified-backend.js';
-import { MANIFEST_KEY } from './manifest.js';
+import { DamageError, EMPTY_BYTES, encodeUtf8, Prng, successorOf } from '../../../../base/stdx/index.ts';
+import { type BackendReader, Store, TABLES, type Table } from '../../../mvcc/index.ts';
+import { CRC32C } from '../../wal/checksum.ts';
+import { MemoryBackend } from '../memory-backend.ts';
+import { VerifiedBackend } from '../verified-backend.ts';
+import { MANIFEST_KEY } from './manifest.ts';
 
 type Stored = readonly [Table, Uint8Array, Uint8Array];
 

@@ -15,9 +15,9 @@ import {
   EMPTY_BYTES,
   encodeUtf8,
   equalBytes,
-} from '../../../../base/stdx/index.js';
-import { type Table, Tally } from '../../../mvcc/index.js';
-import { DataDirError } from '../../data-dir.js';
+} from '../../../../base/stdx/index.ts';
+import { type Table, Tally } from '../../../mvcc/index.ts';
+import { DataDirError } from '../../data-dir.ts';
 
 export const FORMAT_VERSION = 3;
 export const MANIFEST_KEY = encodeUtf8('manifest');

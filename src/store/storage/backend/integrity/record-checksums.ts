@@ -4,9 +4,9 @@
  * knows no checksums from taking one for data.
  */
 
-import { DamageError, putUint32LE, readUint32LE } from '../../../../base/stdx/index.js';
-import { CorruptStoreError, describeRecord, type Table } from '../../../mvcc/index.js';
-import type { Checksum } from '../../wal/checksum.js';
+import { DamageError, putUint32LE, readUint32LE } from '../../../../base/stdx/index.ts';
+import { CorruptStoreError, describeRecord, type Table } from '../../../mvcc/index.ts';
+import type { Checksum } from '../../wal/checksum.ts';
 
 export const TRAILER_BYTES = 5;
 const TRAILER_TAG = 7;

@@ -4,7 +4,7 @@
  * than `key` are small, and are scanned before any other use.
  */
 
-import { EMPTY_BYTES, equalBytes } from '../../../../base/stdx/index.js';
+import { EMPTY_BYTES, equalBytes } from '../../../../base/stdx/index.ts';
 import {
   type BackendIntegrity,
   type BackendReader,
@@ -16,9 +16,9 @@ import {
   type Table,
   TableScan,
   Tally,
-} from '../../../mvcc/index.js';
-import type { Manifest } from './manifest.js';
-import type { RecordChecksums } from './record-checksums.js';
+} from '../../../mvcc/index.ts';
+import type { Manifest } from './manifest.ts';
+import type { RecordChecksums } from './record-checksums.ts';
 
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 

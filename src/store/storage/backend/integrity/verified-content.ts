@@ -9,7 +9,7 @@ import {
   EMPTY_BYTES,
   takeBlock,
   takeLargeBlock,
-} from '../../../../base/stdx/index.js';
+} from '../../../../base/stdx/index.ts';
 import {
   type BackendReader,
   type BackendTransaction,
@@ -18,13 +18,13 @@ import {
   revisionHash,
   subOfRevisionKey,
   type Table,
-} from '../../../mvcc/index.js';
-import { PackedContent, type Packs } from '../packs/packed-content.js';
-import { ChecksumReader, readManifest } from './checksum-reader.js';
-import { convertSlice } from './conversion.js';
-import { Coverage, MANIFEST_KEY, Manifest } from './manifest.js';
-import { type IntegrityOptions, RecordChecksums, TRAILER_BYTES } from './record-checksums.js';
-import { TallyReader } from './tally-reader.js';
+} from '../../../mvcc/index.ts';
+import { PackedContent, type Packs } from '../packs/packed-content.ts';
+import { ChecksumReader, readManifest } from './checksum-reader.ts';
+import { convertSlice } from './conversion.ts';
+import { Coverage, MANIFEST_KEY, Manifest } from './manifest.ts';
+import { type IntegrityOptions, RecordChecksums, TRAILER_BYTES } from './record-checksums.ts';
+import { TallyReader } from './tally-reader.ts';
 
 /** The checksums of the records that a commit writes outside the `key` table. Undefined stands for a deletion. */
 type Written = Map<string, number | undefined>;

@@ -1,9 +1,9 @@
 /** Verified reads of records that do not change: a view of the backend, or the file of a stopped member. */
-import { type BackendReader, OUTLINED_BYTES_MAX } from '../../../mvcc/index.js';
-import { PackedReader } from '../packs/packed-reader.js';
-import { ChecksumReader, readManifest } from './checksum-reader.js';
-import { type IntegrityOptions, RecordChecksums } from './record-checksums.js';
-import { TallyReader } from './tally-reader.js';
+import { type BackendReader, OUTLINED_BYTES_MAX } from '../../../mvcc/index.ts';
+import { PackedReader } from '../packs/packed-reader.ts';
+import { ChecksumReader, readManifest } from './checksum-reader.ts';
+import { type IntegrityOptions, RecordChecksums } from './record-checksums.ts';
+import { TallyReader } from './tally-reader.ts';
 
 export interface VerifiedView {
   readonly reader: BackendReader;

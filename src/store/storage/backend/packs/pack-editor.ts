@@ -1,16 +1,16 @@
 /** Deletes records from packs. The rest of each pack is rewritten, once per transaction if the deletes are in order. */
 
-import { copyOf, EMPTY_BYTES } from '../../../../base/stdx/index.js';
+import { copyOf, EMPTY_BYTES } from '../../../../base/stdx/index.ts';
 import {
   type BackendTransaction,
   mainOfRevisionKey,
   putRevisionKey,
   subOfRevisionKey,
   TOMBSTONE_KEY_BYTES,
-} from '../../../mvcc/index.js';
-import { PACK_KEY_BYTES, PackCursor, putPackKey } from './pack.js';
-import { PackFinder, someBlock } from './pack-finder.js';
-import type { NotePack } from './record-packer.js';
+} from '../../../mvcc/index.ts';
+import { PACK_KEY_BYTES, PackCursor, putPackKey } from './pack.ts';
+import { PackFinder, someBlock } from './pack-finder.ts';
+import type { NotePack } from './record-packer.ts';
 
 /** A record of the current pack. Its header and value are `bytes[start, end)`. */
 interface Entry {

@@ -6,7 +6,7 @@ import {
   PackCursor,
   putPackKey,
   REVISIONS_SPAN,
-} from './pack.js';
+} from './pack.ts';
 
 /** Calls `isWanted` with the start of each block that may hold the revision. Returns true as soon as a call does. */
 export function someBlock(

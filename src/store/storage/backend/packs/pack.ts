@@ -11,8 +11,8 @@
  * its sub revision, its length and its bytes. All numbers are varints.
  */
 
-import { assert, ByteReader, MalformedError } from '../../../../base/stdx/index.js';
-import { OUTLINED_BYTES_MAX, putRevisionKey, TOMBSTONE_KEY_BYTES } from '../../../mvcc/index.js';
+import { assert, ByteReader, MalformedError } from '../../../../base/stdx/index.ts';
+import { OUTLINED_BYTES_MAX, putRevisionKey, TOMBSTONE_KEY_BYTES } from '../../../mvcc/index.ts';
 
 /** As long as a tombstone's key. */
 export const PACK_KEY_BYTES = TOMBSTONE_KEY_BYTES;

@@ -1,6 +1,6 @@
 /** The records of one content of a backend, in packs where that is worthwhile. */
 
-import { giveBlockBack } from '../../../../base/stdx/index.js';
+import { giveBlockBack } from '../../../../base/stdx/index.ts';
 import {
   type BackendReader,
   type BackendTransaction,
@@ -8,11 +8,11 @@ import {
   mainOfRevisionKey,
   REVISION_KEY_BYTES,
   subOfRevisionKey,
-} from '../../../mvcc/index.js';
-import { PACK_BYTES_MAX } from './pack.js';
-import { PackEditor } from './pack-editor.js';
-import { PackedReader } from './packed-reader.js';
-import { RecordPacker } from './record-packer.js';
+} from '../../../mvcc/index.ts';
+import { PACK_BYTES_MAX } from './pack.ts';
+import { PackEditor } from './pack-editor.ts';
+import { PackedReader } from './packed-reader.ts';
+import { RecordPacker } from './record-packer.ts';
 
 /** The packs that one commit writes. */
 export interface Packs {

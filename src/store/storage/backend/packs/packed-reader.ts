@@ -6,7 +6,7 @@ import {
   EMPTY_BYTES,
   equalBytes,
   MalformedError,
-} from '../../../../base/stdx/index.js';
+} from '../../../../base/stdx/index.ts';
 import {
   type BackendReader,
   CorruptStoreError,
@@ -17,10 +17,10 @@ import {
   subOfRevisionKey,
   type Table,
   TOMBSTONE_KEY_BYTES,
-} from '../../../mvcc/index.js';
-import { isPackKey, PACK_KEY_BYTES, PackCursor, putPackKey } from './pack.js';
-import { PackFinder, someBlock } from './pack-finder.js';
-import type { UnpackedRevisions } from './unpacked-revisions.js';
+} from '../../../mvcc/index.ts';
+import { isPackKey, PACK_KEY_BYTES, PackCursor, putPackKey } from './pack.ts';
+import { PackFinder, someBlock } from './pack-finder.ts';
+import type { UnpackedRevisions } from './unpacked-revisions.ts';
 
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 

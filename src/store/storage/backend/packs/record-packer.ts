@@ -1,7 +1,7 @@
 /** Gathers the records of a transaction into packs, as far as they are small and whole blocks. */
 
-import { ByteWriter, EMPTY_BYTES, takeBlock } from '../../../../base/stdx/index.js';
-import { type BackendTransaction, putRevisionKey, TOMBSTONE_KEY_BYTES } from '../../../mvcc/index.js';
+import { ByteWriter, EMPTY_BYTES, takeBlock } from '../../../../base/stdx/index.ts';
+import { type BackendTransaction, putRevisionKey, TOMBSTONE_KEY_BYTES } from '../../../mvcc/index.ts';
 import {
   CHANGES_SPAN,
   ENTRY_HEADER_BYTES_MAX,
@@ -9,8 +9,8 @@ import {
   PACK_KEY_BYTES,
   putPackKey,
   REVISIONS_SPAN,
-} from './pack.js';
-import { UnpackedRevisions } from './unpacked-revisions.js';
+} from './pack.ts';
+import { UnpackedRevisions } from './unpacked-revisions.ts';
 
 /** A revision may have a million changes. */
 const GATHERED_MAX = 1024;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { UnpackedRevisions } from './unpacked-revisions.js';
+import { UnpackedRevisions } from './unpacked-revisions.ts';
 
 test('a revision is known as unpacked only if it was written, and none of its records is in a pack', () => {
   for (const first of [0, 2 ** 20 - 40, 2 ** 32 - 40, 2 ** 47]) {

@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { Prng } from '../../../../base/stdx/index.js';
-import { NODE_CRC32 } from '../../../../host/node/checksum.js';
-import { NodeDisk } from '../../../../host/node/fs/disk.js';
-import type { Entry } from '../../../../raft/index.js';
-import { type RecoveredWal, Wal } from '../wal.js';
+import { Prng } from '../../../../base/stdx/index.ts';
+import { NODE_CRC32 } from '../../../../host/node/checksum.ts';
+import { NodeDisk } from '../../../../host/node/fs/disk.ts';
+import type { Entry } from '../../../../raft/index.ts';
+import { type RecoveredWal, Wal } from '../wal.ts';
 
 const ROUNDS = Number(process.env['QUOIN_WAL_KILLS'] ?? 20);
 const OPTIONS = { checksum: NODE_CRC32, segmentBytesFirst: 64 * 1024, segmentBytesMax: 512 * 1024 };

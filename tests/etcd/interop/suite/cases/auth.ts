@@ -1,7 +1,7 @@
 /** Auth: users, roles, tokens, and switching it on and off. */
-import { CaseList } from '../case.js';
-import type { Conversation } from '../conversation.js';
-import { disableAuth, enableAuth, login, put, READ, READWRITE, ROOT_PASSWORD, WRITE } from '../steps.js';
+import { CaseList } from '../case.ts';
+import type { Conversation } from '../conversation.ts';
+import { disableAuth, enableAuth, login, put, READ, READWRITE, ROOT_PASSWORD, WRITE } from '../steps.ts';
 
 const list = new CaseList('auth');
 export const AUTH_CASES = list.cases;

@@ -1,10 +1,10 @@
 /** Cluster: lists of members and every change of them, good and bad; learners; and what goes without a quorum. */
-import { eventually, sleep } from '../../../../support/harness/index.js';
-import { CaseList } from '../case.js';
-import type { Role } from '../cluster.js';
-import type { Conversation } from '../conversation.js';
-import type { Fields } from '../rpc.js';
-import { put } from '../steps.js';
+import { eventually, sleep } from '../../../../support/harness/index.ts';
+import { CaseList } from '../case.ts';
+import type { Role } from '../cluster.ts';
+import type { Conversation } from '../conversation.ts';
+import type { Fields } from '../rpc.ts';
+import { put } from '../steps.ts';
 
 const list = new CaseList('cluster');
 const learners = new CaseList('learner', { fixture: 'fresh' });

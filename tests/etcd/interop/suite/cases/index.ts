@@ -1,16 +1,16 @@
 /** All cases, in the order in which they are played. */
-import type { Case } from '../case.js';
-import { AUTH_CASES } from './auth.js';
-import { CLUSTER_CASES } from './cluster.js';
-import { LEASE_CASES } from './lease.js';
-import { LOCK_CASES } from './locks.js';
-import { MAINTENANCE_CASES } from './maintenance.js';
-import { PERMISSION_CASES } from './permissions.js';
-import { PROTOCOL_CASES } from './protocol.js';
-import { PUT_CASES } from './put.js';
-import { RANGE_CASES } from './range.js';
-import { TXN_CASES } from './txn.js';
-import { WATCH_CASES } from './watch.js';
+import type { Case } from '../case.ts';
+import { AUTH_CASES } from './auth.ts';
+import { CLUSTER_CASES } from './cluster.ts';
+import { LEASE_CASES } from './lease.ts';
+import { LOCK_CASES } from './locks.ts';
+import { MAINTENANCE_CASES } from './maintenance.ts';
+import { PERMISSION_CASES } from './permissions.ts';
+import { PROTOCOL_CASES } from './protocol.ts';
+import { PUT_CASES } from './put.ts';
+import { RANGE_CASES } from './range.ts';
+import { TXN_CASES } from './txn.ts';
+import { WATCH_CASES } from './watch.ts';
 
 export const CASES: readonly Case[] = [
   ...RANGE_CASES,

@@ -1,7 +1,7 @@
 /** Lease: grants, keep-alives, time to live, lists, revocations and expiry. */
-import { CaseList } from '../case.js';
-import type { Conversation } from '../conversation.js';
-import { grant, list as listKeys, put } from '../steps.js';
+import { CaseList } from '../case.ts';
+import type { Conversation } from '../conversation.ts';
+import { grant, list as listKeys, put } from '../steps.ts';
 
 const list = new CaseList('lease');
 export const LEASE_CASES = list.cases;

@@ -1,10 +1,10 @@
 /** Lock and Election: queues of keys in the order of their creation. */
-import { eventually, sleep } from '../../../../support/harness/index.js';
-import { CaseList } from '../case.js';
-import type { Outcome } from '../channel.js';
-import type { Conversation } from '../conversation.js';
-import type { Fields } from '../rpc.js';
-import { enableAuth, grant, list as listKeys, login, put, READ, READWRITE } from '../steps.js';
+import { eventually, sleep } from '../../../../support/harness/index.ts';
+import { CaseList } from '../case.ts';
+import type { Outcome } from '../channel.ts';
+import type { Conversation } from '../conversation.ts';
+import type { Fields } from '../rpc.ts';
+import { enableAuth, grant, list as listKeys, login, put, READ, READWRITE } from '../steps.ts';
 
 const locks = new CaseList('lock');
 const elections = new CaseList('election');

@@ -1,11 +1,11 @@
 /** Maintenance and Health. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { eventually, sleep } from '../../../../support/harness/index.js';
-import { CaseList } from '../case.js';
-import type { Conversation } from '../conversation.js';
-import type { Fields } from '../rpc.js';
-import { grant, list as listKeys, put, remove } from '../steps.js';
+import { eventually, sleep } from '../../../../support/harness/index.ts';
+import { CaseList } from '../case.ts';
+import type { Conversation } from '../conversation.ts';
+import type { Fields } from '../rpc.ts';
+import { grant, list as listKeys, put, remove } from '../steps.ts';
 
 const alarms = new CaseList('alarm');
 const list = new CaseList('maintenance');

@@ -1,8 +1,8 @@
 /** Permissions once auth is on: every RPC without a user, with a bad token, and by a user with few rights. */
-import { CaseList } from '../case.js';
-import type { Conversation } from '../conversation.js';
-import type { Fields } from '../rpc.js';
-import { enableAuth, login, READ, READWRITE, WRITE } from '../steps.js';
+import { CaseList } from '../case.ts';
+import type { Conversation } from '../conversation.ts';
+import type { Fields } from '../rpc.ts';
+import { enableAuth, login, READ, READWRITE, WRITE } from '../steps.ts';
 
 const rpcs = new CaseList('permission of');
 const keys = new CaseList('permission');

@@ -1,9 +1,9 @@
 /** The surroundings of messages: metadata, malformed bytes, and the gateway's own features. */
-import { PutResponse, RangeResponse, TxnResponse } from '../../../../../src/rpc/wire/index.js';
-import { encode, lengthDelimited } from '../../../../support/harness/index.js';
-import { CaseList } from '../case.js';
-import type { Conversation } from '../conversation.js';
-import { grant, list as listKeys, put } from '../steps.js';
+import { PutResponse, RangeResponse, TxnResponse } from '../../../../../src/rpc/wire/index.ts';
+import { encode, lengthDelimited } from '../../../../support/harness/index.ts';
+import { CaseList } from '../case.ts';
+import type { Conversation } from '../conversation.ts';
+import { grant, list as listKeys, put } from '../steps.ts';
 
 const metadata = new CaseList('metadata');
 const bytes = new CaseList('bytes', { protocol: 'grpc' });

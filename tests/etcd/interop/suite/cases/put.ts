@@ -1,6 +1,6 @@
 /** KV/Put, KV/DeleteRange and KV/Compact: every option, and what they leave behind. */
-import { CaseList } from '../case.js';
-import { grant, list, put } from '../steps.js';
+import { CaseList } from '../case.ts';
+import { grant, list, put } from '../steps.ts';
 
 const puts = new CaseList('put');
 const deletions = new CaseList('delete');

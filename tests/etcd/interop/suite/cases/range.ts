@@ -1,8 +1,8 @@
 /** KV/Range: every option, alone and together. */
-import { CaseList } from '../case.js';
-import type { Conversation } from '../conversation.js';
-import type { Fields } from '../rpc.js';
-import { grant, put, remove } from '../steps.js';
+import { CaseList } from '../case.ts';
+import type { Conversation } from '../conversation.ts';
+import type { Fields } from '../rpc.ts';
+import { grant, put, remove } from '../steps.ts';
 
 const list = new CaseList('range');
 export const RANGE_CASES = list.cases;

@@ -1,8 +1,8 @@
 /** KV/Txn: comparisons, branches, nesting, what is refused and what is not. */
-import { CaseList } from '../case.js';
-import type { Conversation } from '../conversation.js';
-import type { Fields } from '../rpc.js';
-import { grant, list, put } from '../steps.js';
+import { CaseList } from '../case.ts';
+import type { Conversation } from '../conversation.ts';
+import type { Fields } from '../rpc.ts';
+import { grant, list, put } from '../steps.ts';
 
 const compares = new CaseList('compare');
 const txns = new CaseList('txn');

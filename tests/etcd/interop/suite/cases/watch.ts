@@ -1,8 +1,8 @@
 /** Watch/Watch: every option of a watcher, its responses, and a stream's responses to requests. */
-import { CaseList } from '../case.js';
-import type { Conversation, Stream } from '../conversation.js';
-import type { Fields } from '../rpc.js';
-import { grant, put, remove } from '../steps.js';
+import { CaseList } from '../case.ts';
+import type { Conversation, Stream } from '../conversation.ts';
+import type { Fields } from '../rpc.ts';
+import { grant, put, remove } from '../steps.ts';
 
 const list = new CaseList('watch');
 export const WATCH_CASES = list.cases;

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareBytes, crc32c, Prng } from '../../../../../base/stdx/index.js';
+import { compareBytes, crc32c, Prng } from '../../../../../base/stdx/index.ts';
 import {
   type BackendReader,
   type BackendTransaction,
   putRevisionKey,
   TOMBSTONE_KEY_BYTES,
-} from '../../../../mvcc/index.js';
-import { CRC32C } from '../../../wal/checksum.js';
-import { backendConformance } from '../../backend.conformance.js';
-import { TRAILER_BYTES } from '../../integrity/record-checksums.js';
-import { MemoryBackend } from '../../memory-backend.js';
-import { VerifiedBackend } from '../../verified-backend.js';
-import { isPackKey } from '../pack.js';
-import { PackedReader } from '../packed-reader.js';
+} from '../../../../mvcc/index.ts';
+import { CRC32C } from '../../../wal/checksum.ts';
+import { backendConformance } from '../../backend.conformance.ts';
+import { TRAILER_BYTES } from '../../integrity/record-checksums.ts';
+import { MemoryBackend } from '../../memory-backend.ts';
+import { VerifiedBackend } from '../../verified-backend.ts';
+import { isPackKey } from '../pack.ts';
+import { PackedReader } from '../packed-reader.ts';
 
 const OPTIONS = { checksum: CRC32C, path: 'db' };
 const EMPTY: Uint8Array = new Uint8Array(0);

@@ -1,7 +1,0 @@
-// npm run cluster: a cluster of real processes on this machine, on durable data. See scripts/cluster/main.ts.
-import { ensureBuilt, ensureInstalled, ensurePages } from './prepare.mjs';
-
-ensureInstalled();
-ensureBuilt();
-ensurePages();
-await import('../dist/scripts/cluster/main.js');

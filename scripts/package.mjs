@@ -1,7 +1,0 @@
-// npm's `prepare` script: what `npm pack`, `npm publish` and an install from git need to have been built.
-import { ensureInstalled, ensurePackage } from './prepare.mjs';
-
-if (process.env.QUOIN_PREPARE !== 'no') {
-  ensureInstalled();
-  ensurePackage();
-}

@@ -1,3 +1,0 @@
-import { pageConfig } from '../kit/page-config.mjs';
-
-export default pageConfig('lab');

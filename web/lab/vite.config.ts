@@ -1,0 +1,3 @@
+import { pageConfig } from '../kit/page-config.ts';
+
+export default pageConfig('lab');
