@@ -1,3 +1,5 @@
+import type { Failure } from './failure.ts';
+
 /** Outgoing HTTP/1.1 requests with streaming request and response bodies. */
 export interface HttpCaller {
   /**
@@ -33,8 +35,8 @@ export interface HttpCallHandlers {
   onData(chunk: Uint8Array): void;
   /** Called when the request can accept more data, after {@link HttpCall.write} has returned false. */
   onDrain?(): void;
-  /** `problem` is undefined if the whole response has arrived. */
-  onEnd(problem: string | undefined): void;
+  /** `failure` is undefined if the whole response has arrived. */
+  onEnd(failure: Failure | undefined): void;
 }
 
 export interface HttpCall {

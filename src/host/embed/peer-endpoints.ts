@@ -16,7 +16,6 @@ import {
 import type { ClusterView } from '../../member/peer/index.ts';
 import { encodeMemberJson } from '../../store/formats/index.ts';
 import type { Member } from '../../store/membership/index.ts';
-import { FORMAT_VERSION } from '../../store/storage/index.ts';
 import type { HttpHandler } from '../node/http/http-server.ts';
 import type { ServedPeerNetwork } from './peer-network.ts';
 
@@ -38,9 +37,6 @@ export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
   /** The network gets each request first, because it has its own paths. */
   readonly network: Pick<ServedPeerNetwork, 'serve'>;
 }
-
-/** Responds with the newest format of stored data. A member of release 0.9 asks its peers for it before it converts its database. */
-const FORMAT_PATH = '/quoin/format';
 
 const JSON_HEADERS = { 'Content-Type': 'application/json' };
 
@@ -81,10 +77,6 @@ export function peerEndpoints(source: PeerEndpointsSource): HttpHandler {
     membersEndpoint,
     downgradeEndpoint,
     ...(source.report === undefined ? [] : [source.report]),
-    [
-      FORMAT_PATH,
-      (_, respond) => respond({ status: 200, headers: TEXT_HEADERS, body: `${FORMAT_VERSION}\n` }),
-    ],
   ]);
   const view: ClusterView = {
     members,

@@ -72,8 +72,6 @@ export async function assembleMember<B extends ReplaceableBackend, N extends Pee
     {
       // Until the member exists, damage simply fails the start.
       onDamage: (error) => running?.fail(error),
-      // A member that waits for the switch may go back to release 0.9, which has never seen packs in format 1.
-      mayPack: () => running?.machine.protocol.usesEtcdFormat === true,
     },
     () => running?.storageChecks.memory.plan,
   );

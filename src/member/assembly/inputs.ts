@@ -49,8 +49,6 @@ export interface MemberLimits {
 export interface BackendHooks {
   /** Called with damage before the read that met it throws. */
   readonly onDamage: (error: DamageError) => void;
-  /** True if new records may go into packs. */
-  readonly mayPack: () => boolean;
 }
 
 export interface AssemblyPorts<B extends ReplaceableBackend, N extends PeerNetwork>

@@ -16,7 +16,7 @@ export { DIAL_MS } from './etcd/limits.ts';
 export { OutsideClient } from './etcd/outside-client.ts';
 export { RepairPeerNetwork } from './etcd/repair-peer-network.ts';
 export type { ClusterView } from './etcd/request-handlers.ts';
-export { NO_RESPONSE, RESPONSE_TOO_LARGE, Requests, type WholeResponse } from './etcd/requests.ts';
+export { isFailure, RESPONSE_TOO_LARGE, Requests, type WholeResponse } from './etcd/requests.ts';
 export {
   ANNOUNCED_URLS_MAX,
   CALL_RESPONSE_BYTES_MAX,

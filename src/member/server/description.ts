@@ -1,6 +1,6 @@
 /**
  * What a running member says about itself. The header `x-quoin-member`, `/quoin/status` and `/quoin/report` are views of this,
- * each in the form that release 0.9 reads.
+ * each in the form that release 0.10 reads.
  */
 import type { RaftNode } from '../../raft/index.ts';
 import type { StateMachine } from '../../store/state-machine/index.ts';

@@ -22,8 +22,8 @@ const ROWS: readonly Row[] = [
     'a late message proves that the leader is alive',
     'the leader is killed, and its last entries arrive late',
     LINK,
-    'this.#askIfAlive();',
-    "{ this.#outage.peer = 'reached'; this.#owner.failover?.rerouted(); }",
+    'this.#askIfAlive(this.#outage);',
+    '{ this.#outage = undefined; this.#owner.failover?.rerouted(); }',
   ],
   [
     'a member whose disk hangs is chosen',
@@ -64,8 +64,8 @@ const ROWS: readonly Row[] = [
     'proposals are bound for a member like etcd',
     'a leader like etcd is killed',
     LINK,
-    'this.#knowsFailover = features.includes(FAILOVER_FEATURE)',
-    'this.#knowsFailover = true',
+    'this.#readsExtensions = readsExtensions',
+    'this.#readsExtensions = true',
   ],
   [
     'proposals are posted to a leader that may be dead',
@@ -77,9 +77,9 @@ const ROWS: readonly Row[] = [
   [
     'proposals wait for a stream for ever',
     'the leader cannot connect to a follower',
-    LINK,
-    '< waitMs',
-    '< Infinity',
+    'member/peer/etcd/outage',
+    '>= waitMs',
+    '>= Infinity',
   ],
   [
     'a write is repeated as soon as a new term begins',

@@ -84,7 +84,7 @@ export async function installSnapshotFile(
   try {
     const file = new BoltFile(source);
     for (const _ of file.check());
-    const backend = await openDatabase(databasePath, { mayPack: () => true });
+    const backend = await openDatabase(databasePath, { mayPack: true });
     imported = await importFile(file, backend, options).finally(() => backend.close());
   } finally {
     source.close();

@@ -51,11 +51,7 @@ export class NodeWorkspace implements Workspace {
     const folder = join(this.path, name);
     makeFolder(folder, 0o700);
     const path = join(folder, 'db');
-    const backend = new VerifiedBackend(
-      await LmdbBackend.open(path),
-      { checksum: NODE_CRC32, path },
-      () => true,
-    );
+    const backend = new VerifiedBackend(await LmdbBackend.open(path), { checksum: NODE_CRC32, path }, true);
     return {
       name,
       backend,

@@ -67,7 +67,11 @@ class Fixture {
       body: Uint8Array.of(1),
       sharesConnection: true,
     };
-    const handlers = { onHead() {}, onData() {}, onEnd: (problem = 'ok') => this.results.push(problem) };
+    const handlers = {
+      onHead() {},
+      onData() {},
+      onEnd: (failure?: { text: string }) => this.results.push(failure?.text ?? 'ok'),
+    };
     const calls = Array.from({ length: count }, () =>
       this.pool.call({ method: 'POST', ...request }, handlers),
     );

@@ -2,15 +2,19 @@
  * Short HTTP/1.1 requests on as many connections as they need and the descriptor limit allows. A request takes the first
  * connection that is ready, whether old or new, and idle connections are closed.
  */
+
 import type { Socket } from 'node:net';
-import type {
-  Clock,
-  HttpCall,
-  HttpCaller,
-  HttpCallHandlers,
-  OutgoingRequest,
-  Timer,
+import {
+  type Clock,
+  CONNECTION_CLOSED,
+  type Failure,
+  type HttpCall,
+  type HttpCaller,
+  type HttpCallHandlers,
+  type OutgoingRequest,
+  type Timer,
 } from '../../../base/platform/index.ts';
+import { failureOf } from '../net/failure.ts';
 import type { OpenConnections } from '../net/open-connections.ts';
 import type { HttpDialler } from './http-caller.ts';
 import {
@@ -65,8 +69,6 @@ interface Connection {
   hasResponded: boolean;
 }
 
-const CLOSED = 'the connection was closed';
-
 class ServerPool {
   readonly #server: string;
   readonly #parts: PoolParts;
@@ -96,8 +98,8 @@ class ServerPool {
 
   close(): void {
     this.#pause?.cancel();
-    this.#failWaiting(CLOSED);
-    for (const connection of this.#connections) this.#drop(connection, CLOSED);
+    this.#failWaiting(CONNECTION_CLOSED);
+    for (const connection of this.#connections) this.#drop(connection, CONNECTION_CLOSED);
   }
 
   #dequeue(call: PooledCall): void {
@@ -107,8 +109,8 @@ class ServerPool {
     if (calls.size === 0) this.#waiting.delete(call.request.path);
   }
 
-  #failWaiting(problem: string): void {
-    for (const call of [...this.#waiting.values()].flatMap((calls) => [...calls])) call.fail(problem);
+  #failWaiting(failure: Failure): void {
+    for (const call of [...this.#waiting.values()].flatMap((calls) => [...calls])) call.fail(failure);
   }
 
   #schedule(): void {
@@ -132,7 +134,7 @@ class ServerPool {
     call.onOver = (isReusable) => {
       connection.call = undefined;
       if (isReusable) this.#rest(connection);
-      else this.#drop(connection, CLOSED);
+      else this.#drop(connection, CONNECTION_CLOSED);
     };
     call.begin(connection.socket!, !connection.hasResponded);
   }
@@ -160,56 +162,58 @@ class ServerPool {
     const allow = (ms: number): void => {
       connection.timer?.cancel();
       if (!this.#connections.has(connection)) return;
-      connection.timer = clock.setTimer(ms, () => this.#lose(connection, 'no connection in time'));
+      connection.timer = clock.setTimer(ms, () =>
+        this.#lose(connection, { kind: 'silent', text: 'no connection in time' }),
+      );
     };
     this.#connections.add(connection);
     this.#dials++;
     allow(connectMs);
     dial(this.#server, connection.dialling.signal, () => allow(POOL_HANDSHAKE_MS)).then(
       (socket) => this.#open(connection, socket),
-      (error: Error) => this.#lose(connection, error.message || String(error)),
+      (error: Error) => this.#lose(connection, failureOf(error)),
     );
   }
 
   #open(connection: Connection, socket: Socket): void {
-    socket.on('error', (error) => this.#lose(connection, error.message));
+    socket.on('error', (error) => this.#lose(connection, failureOf(error)));
     if (!this.#connections.has(connection)) return void socket.destroy();
     this.#dials--;
     connection.socket = socket;
     socket.on('data', (chunk: Buffer) => {
       connection.hasResponded = true;
-      if (connection.call === undefined) this.#drop(connection, CLOSED);
+      if (connection.call === undefined) this.#drop(connection, CONNECTION_CLOSED);
       else connection.call.read(chunk);
     });
     socket.on('end', () => {
       connection.call?.readEnd();
-      this.#lose(connection, CLOSED);
+      this.#lose(connection, CONNECTION_CLOSED);
     });
-    socket.on('close', () => this.#lose(connection, CLOSED));
+    socket.on('close', () => this.#lose(connection, CONNECTION_CLOSED));
     this.#rest(connection);
   }
 
   #rest(connection: Connection): void {
     connection.timer?.cancel();
-    connection.timer = this.#parts.clock.setTimer(REST_MS, () => this.#drop(connection, CLOSED));
+    connection.timer = this.#parts.clock.setTimer(REST_MS, () => this.#drop(connection, CONNECTION_CLOSED));
     this.#idle.push(connection);
     this.#schedule();
   }
 
   /** The server or the network has ended the connection. */
-  #lose(connection: Connection, problem: string): void {
+  #lose(connection: Connection, failure: Failure): void {
     if (!this.#connections.has(connection)) return;
     const hadCall = connection.call !== undefined;
-    this.#drop(connection, problem);
+    this.#drop(connection, failure);
     if (connection.hasResponded) return;
     this.#pauseGrowth(POOL_BACKOFF_MS);
     // Each failure costs a request, because a server that is down would otherwise be dialled in a busy loop.
-    if (this.#connections.size === this.#dials) this.#failWaiting(problem);
+    if (this.#connections.size === this.#dials) this.#failWaiting(failure);
     else if (!hadCall && this.#connections.size < POOL_GUARANTEED)
-      this.#waiting.values().next().value?.values().next().value?.fail(problem);
+      this.#waiting.values().next().value?.values().next().value?.fail(failure);
   }
 
-  #drop(connection: Connection, problem: string): void {
+  #drop(connection: Connection, failure: Failure): void {
     if (!this.#connections.delete(connection)) return;
     if (this.#connections.size >= POOL_GUARANTEED) this.#parts.descriptors.releaseForwardingSlot();
     const at = this.#idle.indexOf(connection);
@@ -220,7 +224,7 @@ class ServerPool {
       connection.dialling.abort();
     }
     connection.socket?.destroy();
-    connection.call?.fail(problem);
+    connection.call?.fail(failure);
     this.#schedule();
   }
 }

@@ -50,7 +50,7 @@ function whole(begin: (handlers: HttpCallHandlers) => void): Promise<string> {
       onData: (chunk) => {
         text += Buffer.from(chunk).toString();
       },
-      onEnd: (problem) => resolve(problem ?? text),
+      onEnd: (failure) => resolve(failure?.text ?? text),
     });
   });
 }

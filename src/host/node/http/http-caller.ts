@@ -2,15 +2,19 @@
  * Outgoing HTTP requests. Short ones share connections through `node:http`; others use the socket directly.
  * The dialler decides how to connect and whether to use TLS.
  */
+
 import { Agent, type ClientRequest, type IncomingMessage, type RequestOptions, request } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type {
-  HttpCall,
-  HttpCaller,
-  HttpCallHandlers,
-  OutgoingRequest,
+import {
+  CONNECTION_CLOSED,
+  type Failure,
+  type HttpCall,
+  type HttpCaller,
+  type HttpCallHandlers,
+  type OutgoingRequest,
 } from '../../../base/platform/index.ts';
+import { failureOf } from '../net/failure.ts';
 import { OwnConnectionCall } from '../net/own-connection-call.ts';
 import { REST_MS } from './limits.ts';
 
@@ -125,14 +129,14 @@ class NodeHttpCall implements HttpCall {
     request.on('drain', () => {
       if (!this.#isOver) handlers.onDrain?.();
     });
-    request.on('error', (error) => this.#end(error.message || String(error)));
-    request.on('close', () => this.#end('the connection was closed'));
+    request.on('error', (error) => this.#end(failureOf(error)));
+    request.on('close', () => this.#end(CONNECTION_CLOSED));
   }
 
   #read(response: IncomingMessage): void {
     const { headers, statusCode } = response;
     this.#response = response;
-    response.on('error', (error) => this.#end(error.message));
+    response.on('error', (error) => this.#end(failureOf(error)));
     response.on('end', () => this.#end(undefined));
     if (this.#isOver) return;
     this.#handlers.onHead(statusCode ?? 0, (name) => {
@@ -145,10 +149,10 @@ class NodeHttpCall implements HttpCall {
     });
   }
 
-  #end(problem: string | undefined): void {
+  #end(failure: Failure | undefined): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#handlers.onEnd(problem);
+    this.#handlers.onEnd(failure);
   }
 
   get bufferedBytes(): number {

@@ -1,8 +1,10 @@
 /** One short request of a pool. It uses the socket directly, because there may be thousands in a second. */
+
 import type { Socket } from 'node:net';
-import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../../base/platform/index.ts';
+import type { Failure, HttpCall, HttpCallHandlers, OutgoingRequest } from '../../../base/platform/index.ts';
 import { assert, MalformedError } from '../../../base/stdx/index.ts';
 import { ResponseReader } from '../../../rpc/transport/index.ts';
+import { malformedResponse } from '../net/failure.ts';
 import { headOf } from '../net/own-connection-call.ts';
 import { hostOf } from './http-caller.ts';
 
@@ -46,7 +48,7 @@ export class PooledCall implements HttpCall {
       this.#response!.push(chunk);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
-      return this.fail(`malformed response: ${error.message}`);
+      return this.fail(malformedResponse(error, chunk));
     }
     if (this.#response!.isOver && this.#finish(this.#staysOpen)) this.#handlers.onEnd(undefined);
   }
@@ -56,8 +58,8 @@ export class PooledCall implements HttpCall {
     if (this.#response!.endsWithConnection && this.#finish(false)) this.#handlers.onEnd(undefined);
   }
 
-  fail(problem: string): void {
-    if (this.#finish(false)) this.#handlers.onEnd(problem);
+  fail(failure: Failure): void {
+    if (this.#finish(false)) this.#handlers.onEnd(failure);
   }
 
   pause(): void {

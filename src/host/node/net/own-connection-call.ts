@@ -2,11 +2,19 @@
  * One HTTP/1.1 request on its own connection, for bodies that stream as long as the connection lasts. It uses
  * the socket directly, because `node:http` would double the time spent on each message.
  */
+
 import type { Socket } from 'node:net';
-import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../../base/platform/index.ts';
+import {
+  CONNECTION_CLOSED,
+  type Failure,
+  type HttpCall,
+  type HttpCallHandlers,
+  type OutgoingRequest,
+} from '../../../base/platform/index.ts';
 import { MalformedError } from '../../../base/stdx/index.ts';
 import { ResponseReader } from '../../../rpc/transport/index.ts';
 import { LAST_CHUNK, writeChunk } from '../write-chunk.ts';
+import { failureOf, malformedResponse } from './failure.ts';
 import { SocketWriter } from './socket-writer.ts';
 import { takeChunks } from './take-chunks.ts';
 
@@ -61,7 +69,7 @@ export class OwnConnectionCall implements HttpCall {
     };
     connect().then(
       ([socket, head]) => this.#begin(socket, head, request.body),
-      (error: Error) => this.#end(error.message || String(error)),
+      (error: Error) => this.#end(failureOf(error)),
     );
   }
 
@@ -97,7 +105,7 @@ export class OwnConnectionCall implements HttpCall {
   }
 
   #begin(socket: Socket, head: string, body: Uint8Array | undefined): void {
-    socket.on('error', (error) => this.#end(error.message));
+    socket.on('error', (error) => this.#end(failureOf(error)));
     if (this.#isOver) {
       socket.destroy();
       return;
@@ -105,10 +113,8 @@ export class OwnConnectionCall implements HttpCall {
     this.#socket = socket;
     this.#writer = new SocketWriter(socket);
     takeChunks(socket, (chunk) => this.#read(chunk));
-    socket.on('end', () =>
-      this.#end(this.#response.endsWithConnection ? undefined : 'the connection was closed'),
-    );
-    socket.on('close', () => this.#end('the connection was closed'));
+    socket.on('end', () => this.#end(this.#response.endsWithConnection ? undefined : CONNECTION_CLOSED));
+    socket.on('close', () => this.#end(CONNECTION_CLOSED));
     socket.on('drain', () => this.#drained());
     socket.cork();
     socket.write(head, 'latin1');
@@ -132,15 +138,15 @@ export class OwnConnectionCall implements HttpCall {
       this.#response.push(chunk);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
-      this.#end(`malformed response: ${error.message}`);
+      this.#end(malformedResponse(error, chunk));
       return;
     }
     if (this.#response.isOver) this.#end(undefined);
   }
 
-  #end(problem: string | undefined): void {
+  #end(failure: Failure | undefined): void {
     if (this.#isOver) return;
     this.destroy();
-    this.#handlers.onEnd(problem);
+    this.#handlers.onEnd(failure);
   }
 }

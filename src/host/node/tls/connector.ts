@@ -1,7 +1,9 @@
 /** The dialling half of TLS. */
+
 import { isIP, type Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { domainToASCII } from 'node:url';
+import { UNTRUSTED } from '../net/failure.ts';
 import { exclusionOf } from './client-checks.ts';
 import { tapHandshake } from './handshake-tap.ts';
 import { ignorePendingRecords } from './pending-records.ts';
@@ -29,6 +31,8 @@ function problemOf(shown: ShownCertificates, name: string, files: TlsSource): st
   const expected = { purpose: 'server', host: name } as const;
   return distrustOf(shown, files.current().authorities(), expected) ?? exclusionOf(certificate, settings);
 }
+
+const untrusted = (problem: string): Error => Object.assign(new Error(problem), { code: UNTRUSTED });
 
 /** Waits for `work`, and then throws if the socket was lost or given up meanwhile. */
 async function whileConnected(socket: Socket, work: Promise<void>, signal?: AbortSignal): Promise<void> {
@@ -83,12 +87,13 @@ export async function secure(
         if (problem !== undefined && closingBytes !== undefined) {
           secured.off('error', fail).on('error', () => {});
           closeWith(secured, closingBytes(problem));
-          reject(new Error(problem));
+          reject(untrusted(problem));
           return;
         }
         if (problem !== undefined) throw new Error(problem);
       } catch (error) {
-        fail(error as Error);
+        // A certificate that cannot be parsed is not trusted either.
+        fail(untrusted((error as Error).message));
         return;
       }
       // The rest of this input is processed before the caller has the socket, and may be faulty.

@@ -3,11 +3,11 @@
  * their version. Nothing here needs a leader.
  */
 
-import type { HttpCaller } from '../../../base/platform/index.ts';
+import type { Failure, HttpCaller } from '../../../base/platform/index.ts';
 import { EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.ts';
 import { type MemberCondition, MemberReport, type MemberView } from '../../../rpc/wire/index.ts';
 import { REPORT_HEADER } from '../../lifecycle/index.ts';
-import { NO_RESPONSE, RESPONSE_TOO_LARGE, Requests, type WholeResponse } from '../../peer/index.ts';
+import { isFailure, RESPONSE_TOO_LARGE, Requests, type WholeResponse } from '../../peer/index.ts';
 import type { Member, PeerNetwork } from '../../server/index.ts';
 import { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from '../http/endpoint.ts';
 import { conditionInHeader } from './condition.ts';
@@ -161,7 +161,10 @@ export class ClusterView {
       sharesConnection: true,
     } as const;
     this.#requests.send(request, REPORT_TIMEOUT_FACTOR * this.#waitLimitMs, (response) => {
-      const outcome = response === NO_RESPONSE ? this.#silence() : outcomeOf(id, isQuoin, response);
+      const outcome =
+        isFailure(response) && response.kind === 'silent'
+          ? this.#silence()
+          : outcomeOf(id, isQuoin, response);
       Object.assign(contact, { outcome, endedAt: clock.now(), pending: undefined });
       if (outcome.problem === '') contact.respondedAt = clock.now();
       else contact.failures++;
@@ -170,9 +173,9 @@ export class ClusterView {
   }
 }
 
-function outcomeOf(id: bigint, isQuoin: boolean, response: WholeResponse | string): Outcome {
+function outcomeOf(id: bigint, isQuoin: boolean, response: WholeResponse | Failure): Outcome {
   if (response === RESPONSE_TOO_LARGE) return { problem: 'its report is too large' };
-  if (typeof response === 'string') return { problem: response };
+  if (isFailure(response)) return { problem: response.text };
   const { status, body, header } = response;
   if (status === 503) {
     const condition = conditionInHeader(header(REPORT_HEADER));

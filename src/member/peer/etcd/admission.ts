@@ -15,19 +15,6 @@ export const MIN_CLUSTER_VERSION = '3.0.0';
 /** etcd neither sends nor reads these two headers. */
 export const INCARNATION_HEADER = 'x-quoin-history';
 export const INSTANCE_HEADER = 'x-quoin-instance';
-/** The reader of a stream lists what it understands beyond etcd's protocol. The list holds for that stream alone. */
-export const FEATURES_HEADER = 'x-quoin-features';
-export const FAILOVER_FEATURE = 'failover';
-/** The reader also understands the notices `health` and `handover`. */
-export const PRIORITY_FEATURE = 'priority';
-/** The reader's lock calls write a key that they find again, and it understands the notice `lock-abandoned`. */
-export const LOCKS_FEATURE = 'locks';
-/** The reader takes snapshots in which several records share a leaf with overflow pages. Only release 0.9 looks for this. */
-export const SHARED_LEAVES_FEATURE = 'shared-leaves';
-/** The reader applies entries while its log is stalled, and takes thousands of appends without acknowledging them. */
-export const STALLS_FEATURE = 'stalls';
-/** The member drops repeated proposals, answers large probes, and relays. It also says so in the response to a request for a stream. */
-export const DETOURS_FEATURE = 'detours';
 /** Marks a probe with large packets, and says whether it is `routine` or part of a `search`. */
 export const PROBE_HEADER = 'x-quoin-probe';
 /** The leader priority of a stream's reader. It is left out if it is the default. */

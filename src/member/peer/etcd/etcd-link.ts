@@ -2,26 +2,20 @@
  * The connections to one peer. The reader of a stream opens it, so this member opens two streams to read and writes to
  * the two that the peer opens. Until then, and for guests, each message is posted separately.
  */
+import type { Failure } from '../../../base/platform/index.ts';
 import type { Message, MessageKind } from '../../../raft/index.ts';
 import type { FailoverReceiver, PeerNotice, ProposalRoute } from '../../server/index.ts';
-import {
-  DETOURS_FEATURE,
-  FAILOVER_FEATURE,
-  FEATURES_HEADER,
-  incarnationIn,
-  LOCKS_FEATURE,
-  PRIORITY_FEATURE,
-  STALLS_FEATURE,
-} from './admission.ts';
+import { incarnationIn } from './admission.ts';
+import type { Announcement } from './announcement.ts';
+import { LinkRoute } from './detour/link-route.ts';
 import type { EtcdPeerEnvironment } from './environment.ts';
-import { REOPEN_MS } from './limits.ts';
+import { hasExtensions } from './features.ts';
+import { Outage } from './outage.ts';
 import { PostLane, type PostLaneOwner } from './post-lane.ts';
 import { type ProbedLink, Prober } from './prober.ts';
-import { RENEWALS_FEATURE } from './renew-batch.ts';
 import { type ListenerOwner, StreamListener } from './stream-listener.ts';
 import type { StreamKind, StreamSender } from './stream-sender.ts';
 
-const KEY_BYTES = 16;
 const PASSED_ON: readonly MessageKind[] = ['propose', 'read-index', 'transfer-leader'];
 
 export interface LinkOwner {
@@ -40,33 +34,9 @@ export interface LinkOwner {
 
 export class EtcdLink implements ListenerOwner, PostLaneOwner, ProbedLink {
   readonly peer: bigint;
-  /** The program that the peer ran when it last opened a stream. */
-  program: 'quoin' | 'etcd' | undefined;
-  /** The leader priority that the peer had when it last opened a stream. */
-  peerPriority: number | undefined;
+  readonly route: LinkRoute<EtcdLink>;
   /** The cluster incarnation that the peer last reported. */
   incarnation: string | undefined;
-  /** The URLs that the peer announced when it last opened a stream. */
-  streamUrls: readonly string[] = [];
-  /** True if the peer announced batches of renewals when it last accepted a stream. */
-  takesBatches = false;
-  rewritesLocks = false;
-  hidesStalls = false;
-  /** Undefined until a stream has opened in either direction. */
-  knowsDetours: boolean | undefined;
-  /** The link to the member through which this one's requests reach the peer. */
-  relay: EtcdLink | undefined;
-  /** The member through which the peer last opened a stream. */
-  peerRelay: bigint | undefined;
-  /** The keys with which the peer may use this member as a relay, and this member the peer. */
-  readonly ownKey: string;
-  peerKey: string | undefined;
-  /** True if something other than silence suggests that the route is broken, until a search begins. */
-  isSuspected = false;
-  /** True if the last direct connection failed for a certificate. A detour must not get around that. */
-  isDistrusted = false;
-  /** The recent time of a round trip on the direct link, without outliers. */
-  roundTripMs = 0;
   readonly #env: EtcdPeerEnvironment;
   readonly #owner: LinkOwner;
   readonly #posts: PostLane;
@@ -75,21 +45,45 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner, ProbedLink {
   readonly #senders: Partial<Record<StreamKind, StreamSender>> = {};
   #url: string | undefined;
   #wasActive = false;
-  /** True if the reader of the latest `message` stream understands bound proposals and notices. */
-  #knowsFailover = false;
-  /** True if it also understands the notices of leader priorities. */
-  #knowsPriorities = false;
-  /** True if it also drops the proposals that it has already. */
-  #takesRepeats = false;
-  /** Defined from the end of such a stream until the next one. Posts reach the peer if it has responded since. */
-  #outage: { readonly closedAt: number; peer: 'unknown' | 'asked' | 'reached' } | undefined;
+  #announced: Announcement | undefined;
+  #hasExtensions: boolean | undefined;
+  #takesBatches = false;
+  /** True if the reader of the latest `message` stream has the extensions. Its successor may be another program. */
+  #readsExtensions = false;
+  /** Defined from the end of such a stream until the next one. */
+  #outage: Outage | undefined;
 
   constructor(peer: bigint, env: EtcdPeerEnvironment, owner: LinkOwner) {
     this.peer = peer;
     this.#env = env;
     this.#owner = owner;
     this.#posts = new PostLane(env, this);
-    this.ownKey = env.random.bytes(KEY_BYTES).toHex();
+    this.route = new LinkRoute(env.random);
+  }
+
+  /** What the peer said when it last opened a stream. */
+  get announced(): Announcement | undefined {
+    return this.#announced;
+  }
+
+  /** Whether the peer had Quoin's extensions when a stream last opened, in either direction. Undefined until then. */
+  get hasExtensions(): boolean | undefined {
+    return this.#hasExtensions;
+  }
+
+  get takesBatches(): boolean {
+    return this.#takesBatches;
+  }
+
+  /** The peer has no endpoint for batches of renewals after all, until it next accepts a stream. */
+  noteBatchRefused(): void {
+    this.#takesBatches = false;
+  }
+
+  noteAnnouncement(announced: Announcement): void {
+    this.#announced = announced;
+    // The peer has found the link broken, perhaps by a packet that is too large for it.
+    if (announced.relay !== undefined && this.route.relay === undefined) this.route.isSuspected = true;
   }
 
   /** Opens the peer's streams. This is done for members, but not for guests. */
@@ -125,14 +119,14 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner, ProbedLink {
 
   /** A peer that has not connected yet may, because its relay knows what it runs. */
   get mayTakeDetours(): boolean {
-    return this.#listeners !== undefined && this.knowsDetours !== false;
+    return this.#listeners !== undefined && this.#hasExtensions !== false;
   }
 
   /** True if the link can be one half of a detour: it is direct, connected, and to an address in the member list. */
   get takesPartInDetours(): boolean {
-    const isDirect = this.relay === undefined && this.peerRelay === undefined;
+    const isDirect = this.route.relay === undefined && this.#announced?.relay === undefined;
     return (
-      this.knowsDetours === true &&
+      this.#hasExtensions === true &&
       isDirect &&
       this.connectedSince !== undefined &&
       this.#owner.isVouchedFor(this.peer, this.url ?? '')
@@ -141,19 +135,19 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner, ProbedLink {
 
   /** The member on which the link depends, in either direction. */
   get relayId(): bigint | undefined {
-    return this.relay?.peer ?? (this.#senders.message && this.peerRelay);
+    return this.route.relay?.peer ?? (this.#senders.message && this.#announced?.relay);
   }
 
   /** Anybody can announce a URL, so only one from the member list gets the key. */
   keyFor(url: string): string | undefined {
     const mayHaveKey =
-      this.wantsFailover && this.relay === undefined && this.#owner.isVouchedFor(this.peer, url);
-    return mayHaveKey ? this.ownKey : undefined;
+      this.wantsFailover && this.route.relay === undefined && this.#owner.isVouchedFor(this.peer, url);
+    return mayHaveKey ? this.route.ownKey : undefined;
   }
 
   /** Opens new streams, directly at `url` or through a relay. */
   reroute(url: string, relay: EtcdLink | undefined): void {
-    this.relay = relay;
+    this.route.relay = relay;
     this.#listeners?.message.reopen(url);
     this.#listeners?.msgapp.reopen(url);
     this.#url = url;
@@ -164,15 +158,8 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner, ProbedLink {
     for (const sender of Object.values(this.#senders)) sender.signOfLife();
   }
 
-  /** `problem` is undefined if a direct connection has worked. */
-  noteDirectOutcome(problem: string | undefined): void {
-    this.isDistrusted = problem !== undefined && /certificate|x509/i.test(problem);
-  }
-
   onProbed(ms: number | undefined): void {
-    this.isSuspected = ms === undefined;
-    if (ms !== undefined && this.relay === undefined)
-      this.roundTripMs = Math.min(ms, 2 * this.roundTripMs || ms);
+    this.route.noteProbe(ms);
   }
 
   /** The URL at which the peer was last reached, or else its first URL. */
@@ -194,42 +181,33 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner, ProbedLink {
   }
 
   /** A posted message may reach a new process, of any release, so only a stream can carry what is bound to a term. */
-  get route(): ProposalRoute {
-    if (this.#outage !== undefined && this.#outage.peer !== 'reached') return 'wait';
-    return this.#knowsFailover && this.#senders.message !== undefined ? 'bound' : 'unbound';
-  }
-
-  get takesRepeats(): boolean {
-    return this.#takesRepeats && this.route === 'bound';
+  get proposalRoute(): ProposalRoute {
+    if (this.#outage?.isPeerReached === false) return 'wait';
+    return this.#readsExtensions && this.#senders.message !== undefined ? 'bound' : 'unbound';
   }
 
   notify(notice: PeerNotice): void {
-    if ((notice.kind === 'health' || notice.kind === 'handover') && !this.#knowsPriorities) return;
-    if (notice.kind === 'lock-abandoned' && !this.rewritesLocks) return;
-    if (this.route === 'bound' && !this.#endIfForeign()) this.#senders.message!.notify(notice);
+    if (this.proposalRoute === 'bound' && !this.#endIfForeign()) this.#senders.message!.notify(notice);
   }
 
   /** Sends a message. Returns false if it is dropped. */
   send(message: Message): boolean {
     if (this.#endIfForeign()) return false;
-    if (message.kind === 'propose' && message.boundTerm !== undefined && this.route !== 'bound') return false;
+    if (message.kind === 'propose' && message.boundTerm !== undefined && this.proposalRoute !== 'bound')
+      return false;
     const { msgapp, message: all } = this.#senders;
     const sender = message.kind === 'append' ? (msgapp ?? all) : all;
     return sender === undefined ? this.#posts.send(message) : sender.send(message);
   }
 
   /** Attaches a stream that the peer opened. It replaces any earlier one, whose last messages may be lost. */
-  attach(sender: StreamSender, features: readonly string[]): void {
+  attach(sender: StreamSender, readsExtensions: boolean): void {
     const replaced = this.#senders[sender.kind];
     replaced?.close();
     this.#senders[sender.kind] = sender;
-    this.hidesStalls = features.includes(STALLS_FEATURE);
-    this.knowsDetours = features.includes(DETOURS_FEATURE);
+    this.#hasExtensions = readsExtensions;
     if (sender.kind === 'message') {
-      this.#takesRepeats = this.knowsDetours;
-      this.#knowsFailover = features.includes(FAILOVER_FEATURE);
-      this.#knowsPriorities = features.includes(PRIORITY_FEATURE);
-      this.rewritesLocks = features.includes(LOCKS_FEATURE);
+      this.#readsExtensions = readsExtensions;
       this.#outage = undefined;
       this.#owner.failover?.reopened(this.peer, 'to');
     }
@@ -244,8 +222,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner, ProbedLink {
     if (this.#senders[sender.kind] !== sender) return;
     delete this.#senders[sender.kind];
     this.#env.counters.of(this.peer).failedSends++;
-    if (sender.kind === 'message' && this.#knowsFailover)
-      this.#outage = { closedAt: this.#env.clock.now(), peer: 'unknown' };
+    if (sender.kind === 'message' && this.#readsExtensions) this.#outage = new Outage(this.#env.clock.now());
     this.#owner.onUnreachable(this.peer);
     this.#noteActivity(reason);
   }
@@ -268,7 +245,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner, ProbedLink {
   /** Accepts a message from a sender other than the peer only if it is of a kind that may be forwarded. */
   onMessage(message: Message, instance: string | undefined): void {
     if (this.#endIfForeign()) return;
-    if (this.#outage?.peer === 'unknown') this.#askIfAlive();
+    if (this.#outage !== undefined) this.#askIfAlive(this.#outage);
     if (message.kind === 'propose' || message.kind === 'read-index') this.#senders.msgapp?.hurry();
     if (message.from === this.peer || PASSED_ON.includes(message.kind))
       this.#owner.onMessage(message, instance);
@@ -282,27 +259,25 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner, ProbedLink {
     this.#owner.onConnected(this.peer, header, false);
     this.incarnation = incarnationIn(header);
     this.#url = url;
-    const features = (header(FEATURES_HEADER) ?? '').split(',');
-    this.takesBatches = features.includes(RENEWALS_FEATURE);
-    this.knowsDetours = features.includes(DETOURS_FEATURE);
-    if (this.relay === undefined) this.noteDirectOutcome(undefined);
-    if (this.knowsDetours) this.#owner.failover?.reopened(this.peer, 'from');
+    this.#takesBatches = this.#hasExtensions = hasExtensions(header);
+    if (this.route.relay === undefined) this.route.noteDirectOutcome(undefined);
+    if (this.#hasExtensions) this.#owner.failover?.reopened(this.peer, 'from');
     this.wake();
     this.#noteActivity('');
   }
 
-  onLost(wasOpen: boolean, reason: string): void {
+  onLost(wasOpen: boolean, failure: Failure): void {
     if (!wasOpen) {
-      const fields = { 'peer-id': this.peer, 'peer-urls': this.urls(), error: reason };
+      const fields = { 'peer-id': this.peer, 'peer-urls': this.urls(), error: failure.text };
       this.#env.log.warn(`connect ${this.peer}`, 'cannot connect to a peer', fields);
-      if (this.relay !== undefined) return;
-      this.noteDirectOutcome(reason);
-      if (reason.includes('ECONNREFUSED')) this.#noteRefused();
+      if (this.route.relay !== undefined) return;
+      this.route.noteDirectOutcome(failure);
+      if (failure.kind === 'refused') this.#noteRefused();
       return;
     }
     // An address that the peer has only announced may have been that of a clone.
     if (this.#url !== undefined && !this.#owner.isVouchedFor(this.peer, this.#url)) this.#url = undefined;
-    this.#noteActivity(reason);
+    this.#noteActivity(failure.text);
   }
 
   /** A silent peer may not be receiving either, so messages use new connections until it reopens its streams. */
@@ -328,23 +303,22 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner, ProbedLink {
     this.#owner.onUnreachable(this.peer);
   }
 
-  /** Only a peer that knows failover has an outage. An etcd leader that was deposed early would go on renewing leases. */
+  /** Only a peer with the extensions has an outage. An etcd leader that was deposed early would go on renewing leases. */
   #noteRefused(): void {
     if (this.#outage === undefined || this.hasOpenStream || this.#senders.msgapp !== undefined) return;
     const { closedAt } = this.#outage;
-    this.#outage = { closedAt, peer: 'unknown' };
+    // The outcome of a probe that is on its way no longer counts.
+    this.#outage = new Outage(closedAt);
     this.#owner.failover?.refused(this.peer, closedAt);
   }
 
   /** A message proves nothing, because the last ones of a dead peer may arrive long after its stream has closed. */
-  #askIfAlive(): void {
-    const outage = this.#outage!;
-    // A posted write would overtake the lost ones, and could not be repeated itself.
-    const waitMs = this.#takesRepeats ? this.#env.electionMs : REOPEN_MS;
-    if (this.#prober === undefined || this.#env.clock.now() - outage.closedAt < waitMs) return;
-    outage.peer = 'asked';
+  #askIfAlive(outage: Outage): void {
+    const { clock, electionMs } = this.#env;
+    if (this.#prober === undefined || !outage.isProbeDue(clock.now(), electionMs)) return;
+    outage.noteAsked();
     this.#prober.probe((hasResponded) => {
-      outage.peer = hasResponded ? 'reached' : 'unknown';
+      outage.noteOutcome(hasResponded);
       if (hasResponded) this.#owner.failover?.rerouted();
     });
   }

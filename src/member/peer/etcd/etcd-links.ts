@@ -12,9 +12,10 @@ import type {
 } from '../../server/index.ts';
 import type { AddressBook } from '../address-book.ts';
 import { LostPeers } from '../lost-peers.ts';
-import { FEATURES_HEADER, type Members, STALLS_FEATURE } from './admission.ts';
+import type { Members } from './admission.ts';
 import type { EtcdPeerEnvironment } from './environment.ts';
 import { EtcdLink, type LinkOwner } from './etcd-link.ts';
+import { hasExtensions } from './features.ts';
 
 /** Whoever keeps the links on routes that work. */
 export interface LinkWatcher {
@@ -84,11 +85,11 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
   }
 
   routeTo(peer: bigint): ProposalRoute {
-    return this.#links.get(peer)?.route ?? 'unbound';
+    return this.#links.get(peer)?.proposalRoute ?? 'unbound';
   }
 
   takesRepeats(peer: bigint): boolean {
-    return this.#links.get(peer)?.takesRepeats === true;
+    return this.routeTo(peer) === 'bound';
   }
 
   checkLinks(lateMs: number): void {
@@ -105,19 +106,19 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
   }
 
   priorityOf(peer: bigint): number | undefined {
-    return this.#links.get(peer)?.peerPriority;
+    return this.#links.get(peer)?.announced?.leaderPriority;
   }
 
   rewritesLocks(peer: bigint): boolean {
-    return this.#links.get(peer)?.rewritesLocks === true;
+    return this.#links.get(peer)?.hasExtensions === true;
   }
 
   letsCallsTimeOut(peer: bigint): boolean {
-    return this.#links.get(peer)?.knowsDetours === false;
+    return this.#links.get(peer)?.hasExtensions === false;
   }
 
   hidesStalls(peer: bigint): boolean {
-    return this.#links.get(peer)?.hidesStalls === true;
+    return this.#links.get(peer)?.hasExtensions === true;
   }
 
   notify(notice: PeerNotice): void {
@@ -135,7 +136,7 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
   }
 
   programOf(id: bigint): 'quoin' | 'etcd' | undefined {
-    return this.#links.get(id)?.program;
+    return this.#links.get(id)?.announced?.program;
   }
 
   incarnationOf(id: bigint): string | undefined {
@@ -179,7 +180,7 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     const link = this.#links.get(id);
     if (link?.connectedSince === undefined || peerUrls.length === 0) return false;
     const isRegistered = (url: string): boolean => this.#book.isVouchedFor(id, url);
-    return link.streamUrls.some(isRegistered) && !peerUrls.some(isRegistered);
+    return link.announced?.urls.some(isRegistered) === true && !peerUrls.some(isRegistered);
   }
 
   onHeardOf(id: bigint, peerUrls: readonly string[], incarnation: string | undefined): void {
@@ -206,22 +207,20 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     const former = header('x-etcd-release') ?? '';
     if (header('x-server-program') === 'quoin') {
       etcdPeers?.noteConnected(peer, undefined);
-      if (isRequest) this.#warnIfTooOld(peer, header(FEATURES_HEADER) ?? '');
+      if (isRequest && !hasExtensions(header)) this.#warnOfOldRelease(peer);
       if (former === UNKNOWN_RELEASE || parseRelease(former) !== undefined) etcdPeers?.noteFormer(former);
-    } else if (isRequest || !version.endsWith('.0')) {
-      // A response with patch release 0 may come from Quoin 0.2. Taking that for etcd would change how entries are applied.
+    } else {
       etcdPeers?.noteConnected(peer, version);
     }
   }
 
-  /** Release 0.9 is the first to announce `stalls`. */
-  #warnIfTooOld(peer: bigint, features: string): void {
-    if (features.split(',').includes(STALLS_FEATURE) || this.#tooOld.has(peer)) return;
+  #warnOfOldRelease(peer: bigint): void {
+    if (this.#tooOld.has(peer)) return;
     this.#tooOld.add(peer);
-    this.#env.log.warn(`too old ${peer}`, 'a peer runs a release before Quoin 0.9, which is not supported', {
+    this.#env.log.warn(`too old ${peer}`, 'a peer runs a release before Quoin 0.10, which is not supported', {
       'peer-id': peer,
       remedy:
-        'upgrade the cluster through 0.9: run 0.9 on every member first, or stop all members and start them with this release',
+        'upgrade the cluster one release at a time, through 0.10, or stop all members and start them with this release',
     });
   }
 

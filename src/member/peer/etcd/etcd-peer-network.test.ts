@@ -102,13 +102,13 @@ test('streams that have nothing to say stay open', async () => {
   assert.deepEqual([a.unreachables, b.unreachables], [[], []]);
 });
 
-test('a Quoin peer before 0.9 is served, and reported once', async () => {
+test('a Quoin peer before 0.10 is served, and reported once', async () => {
   const web = new HttpWeb(new ManualClock());
   const [a, ...peers] = [1n, 2n, 3n, 4n].map((id) => new Member(web, id));
   a!.start(...peers);
   const quoin = (features: string) => ({ 'X-Server-Program': 'quoin', 'X-Quoin-Features': features });
-  const old = quoin('failover,priority,locks,shared-leaves');
-  const programs = [old, quoin('failover,priority,locks,shared-leaves,stalls'), {}];
+  const old = quoin('failover,priority,locks,shared-leaves,stalls');
+  const programs = [old, quoin('failover,priority,locks,shared-leaves,stalls,detours'), {}];
   const statuses: number[] = [];
   for (let round = 0; round < 2; round++) {
     for (const [i, { id }] of peers.entries()) {
@@ -127,12 +127,12 @@ test('a Quoin peer before 0.9 is served, and reported once', async () => {
     await web.run(2 * REFUSAL_LOG_MS);
   }
   assert.deepEqual(statuses, Array(6).fill(200));
-  const reports = a!.log.lines.filter(({ message }) => message.includes('before Quoin 0.9'));
+  const reports = a!.log.lines.filter(({ message }) => message.includes('before Quoin 0.10'));
   assert.deepEqual(
     reports.map(({ fields }) => fields['peer-id']),
     [2n],
   );
-  assert.match(`${reports[0]!.fields['remedy']}`, /through 0\.9/);
+  assert.match(`${reports[0]!.fields['remedy']}`, /through 0\.10/);
 });
 
 test('a stream from another incarnation ends, although a second process with that ID has the right one', async () => {

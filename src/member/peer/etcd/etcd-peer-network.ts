@@ -160,7 +160,7 @@ export class EtcdPeerNetwork {
     const { path } = request;
     // A message accepted now would be lost silently.
     if (this.#isStopped) respond(refusal(this.#env, 503, 'the member has stopped'));
-    else if (this.#links.find(idOf(request.header(FOR_HEADER)))?.isDistrusted === true)
+    else if (this.#links.find(idOf(request.header(FOR_HEADER)))?.route.isDistrusted === true)
       respond(
         refusal(this.#env, 412, 'a certificate is refused on the direct link, so no detour is accepted'),
       );

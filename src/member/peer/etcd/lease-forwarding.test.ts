@@ -10,7 +10,7 @@ import { NOT_RENEWED } from '../../server/index.ts';
 import { RENEWALS_PER_BATCH_MAX } from '../limits.ts';
 import { EtcdPeerNetwork } from './etcd-peer-network.ts';
 import { RENEWALS_PATH } from './renew-batch.ts';
-import { Requests } from './requests.ts';
+import { isFailure, Requests } from './requests.ts';
 
 const [FOLLOWER, QUOIN, ETCD] = [1n, 2n, 3n];
 /** The leaders cannot renew this lease. Any other has its ID as its TTL. */
@@ -52,6 +52,15 @@ async function cluster() {
       unreachable() {},
       removed() {},
       beginSnapshot: () => undefined,
+      failover: {
+        priority: 1,
+        heartbeatMs: 100,
+        dueFrom: () => 'nothing',
+        notice() {},
+        reopened() {},
+        refused() {},
+        rerouted() {},
+      },
       leases: {
         renewForPeer: (ids, done) => done(ids.includes(FAILING) ? undefined : ids.map(Number)),
         timeToLiveForPeer() {},
@@ -128,8 +137,7 @@ test('a bad batch gets an error that says why', async () => {
       { method: 'POST', sharesConnection: true, ...request, ...batch(1), ...change },
       1000,
       (response) => {
-        text =
-          typeof response === 'string' ? response : `${response.status} ${decodeLossless(response.body)}`;
+        text = isFailure(response) ? response.text : `${response.status} ${decodeLossless(response.body)}`;
       },
     );
     pool.settle();

@@ -12,7 +12,7 @@ import type { EtcdPeerEnvironment } from './environment.ts';
 import type { EtcdLinks } from './etcd-links.ts';
 import { decoded, LeaseRequests, NOT_FOUND, type Post } from './lease-requests.ts';
 import { RENEWALS_PATH } from './renew-batch.ts';
-import { Requests, type ResponseDone } from './requests.ts';
+import { isFailure, Requests, type ResponseDone } from './requests.ts';
 
 type Renewed = (ttls: readonly number[] | undefined) => void;
 
@@ -72,8 +72,7 @@ export class LeaseForwarding implements LeaseForwarder {
   #sendBatch(leader: bigint, ids: readonly bigint[], done: Renewed): void {
     this.#post(leader, RENEWALS_PATH, LeaseRenewals.toBytes({ ids }), (response) => {
       // The leader was rolled back, or a proxy passes only etcd's paths. This says nothing about the leases.
-      const link = response?.status === NOT_FOUND ? this.#links.linkTo(leader) : undefined;
-      if (link !== undefined) link.takesBatches = false;
+      if (response?.status === NOT_FOUND) this.#links.linkTo(leader)?.noteBatchRefused();
       done(decoded(response, LeaseRenewalTtls)?.ttls);
     });
   }
@@ -89,8 +88,8 @@ export class LeaseForwarding implements LeaseForwarder {
     };
     const request = { method: 'POST', server, path, headers, body, sharesConnection: true } as const;
     const onResponse: ResponseDone = (response) => {
-      if (typeof response !== 'string') return done(response);
-      const fields = { 'remote-peer-id': leader, path, error: response };
+      if (!isFailure(response)) return done(response);
+      const fields = { 'remote-peer-id': leader, path, error: response.text };
       if (leader === this.#leader) log.warn(`ask ${leader} ${path}`, 'a peer does not answer', fields);
       done(undefined);
     };

@@ -66,9 +66,6 @@ export const BUSY_ACCEPTED_APPENDS = 333;
 /** After a follower has forwarded a client request, more are expected for this long. */
 export const ASKING_MS = 1000;
 
-/** Proposals wait this long for a closed stream to be reopened, before they may be posted. */
-export const REOPEN_MS = 100;
-
 /** An urgent request gets a connection of its own if more requests than these use the four shared ones. */
 export const URGENT_BEHIND_MAX = 2;
 

@@ -55,8 +55,8 @@ export class OutgoingSnapshot {
         },
         onData: (chunk) => this.#refusal.push(chunk),
         onDrain: () => this.#resume(),
-        onEnd: (problem) =>
-          this.#finish(false, String(this.#refusal) || (problem ?? `status ${this.#status}`)),
+        onEnd: (failure) =>
+          this.#finish(false, String(this.#refusal) || (failure?.text ?? `status ${this.#status}`)),
       },
     );
     this.#leftAt = env.clock.now();

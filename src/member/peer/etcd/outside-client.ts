@@ -1,11 +1,22 @@
 /** Requests to peer ports that need no peer network, so that a process can make them before it is a member. */
 
-import type { HttpClientResponse, OutgoingRequest } from '../../../base/platform/index.ts';
+import {
+  type Failure,
+  type HttpClientResponse,
+  type OutgoingRequest,
+  otherFailure,
+} from '../../../base/platform/index.ts';
 import { concatBytes, decodeUtf8, EMPTY_BYTES, must, PieceWriter } from '../../../base/stdx/index.ts';
 import type { PeerClient, SendProposal } from '../../lifecycle/index.ts';
 import { MIN_CLUSTER_VERSION } from './admission.ts';
 import { DIAL_MS } from './limits.ts';
-import { type RequestLimits, type RequestPorts, Requests, type WholeResponse } from './requests.ts';
+import {
+  isFailure,
+  type RequestLimits,
+  type RequestPorts,
+  Requests,
+  type WholeResponse,
+} from './requests.ts';
 import { writeMessage } from './write-message.ts';
 
 const NO_CONTENT = 204;
@@ -41,7 +52,7 @@ export class OutsideClient implements PeerClient {
       { method: 'GET', server, path, headers: {}, body: EMPTY_BYTES },
       timeoutMs,
     );
-    if (typeof response === 'string') throw new Error(response);
+    if (isFailure(response)) throw new Error(response.text);
     return { ...response, body: decodeUtf8(response.body, 0, response.body.length) };
   }
 
@@ -58,7 +69,7 @@ export class OutsideClient implements PeerClient {
     };
     const body = concatBytes(pieces.take());
     const response = await this.#send({ method: 'POST', server: url, path: '/raft', headers, body }, DIAL_MS);
-    if (typeof response === 'string') return response;
+    if (isFailure(response)) return response.text;
     return response.status === NO_CONTENT ? undefined : `status ${response.status}`;
   };
 
@@ -71,9 +82,9 @@ export class OutsideClient implements PeerClient {
   #send(
     request: Omit<OutgoingRequest, 'sharesConnection'>,
     timeoutMs: number,
-  ): Promise<WholeResponse | string> {
+  ): Promise<WholeResponse | Failure> {
     return new Promise((resolve) => {
-      if (this.#isStopped) resolve('the server is closing');
+      if (this.#isStopped) resolve(otherFailure('the server is closing'));
       else this.#requests.send({ ...request, sharesConnection: this.#sharesConnection }, timeoutMs, resolve);
     });
   }

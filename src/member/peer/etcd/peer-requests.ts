@@ -9,7 +9,7 @@ import type { EtcdPeerEnvironment } from './environment.ts';
 import { hashOf, hashRequest } from './hash-json.ts';
 import { HASH_MS, PROMOTION_MS, URGENT_BEHIND_MAX } from './limits.ts';
 import { ENTRY_PATH } from './request-handlers.ts';
-import type { WholeResponse } from './requests.ts';
+import { isFailure, type WholeResponse } from './requests.ts';
 
 const OK = 200;
 const NOT_FOUND = 404;
@@ -123,11 +123,11 @@ export class PeerRequests implements MemberRequests {
       timeoutMs,
       (response) => {
         this.#open.set(peer, this.#open.get(peer)! - 1);
-        if (typeof response !== 'string') return done(response);
+        if (!isFailure(response)) return done(response);
         this.#env.log.warn(`ask ${peer} ${path}`, 'a peer does not answer', {
           'remote-peer-id': peer,
           path,
-          error: response,
+          error: response.text,
         });
         done(undefined);
       },

@@ -5,7 +5,7 @@ import type { Message } from '../../../raft/index.ts';
 import { requestHeaders } from './admission.ts';
 import type { EtcdPeerEnvironment } from './environment.ts';
 import { DIAL_MS, POSTS_MAX, POSTS_WAITING_MAX } from './limits.ts';
-import type { ResponseDone } from './requests.ts';
+import { isFailure, type ResponseDone } from './requests.ts';
 import { writeMessage } from './write-message.ts';
 
 const NO_CONTENT = 204;
@@ -60,7 +60,7 @@ export class PostLane {
     const done: ResponseDone = (response) => {
       this.#underWay--;
       if (this.#isStopped) return;
-      if (typeof response === 'string') this.#owner.onFailed(response, server);
+      if (isFailure(response)) this.#owner.onFailed(response.text, server);
       else if (response.status !== NO_CONTENT) this.#owner.onFailed(`status ${response.status}`, server);
       else counters.sentBytes += body.length;
       this.#postNext();

@@ -18,7 +18,7 @@ test('the periodic probe is large only while the link is quiet', () => {
     counters: { of: () => traffic },
     requests: { send: ({ body }: OutgoingRequest) => sizes.push((body as Uint8Array).length) },
   };
-  const link = { peer: 2n, url: 'http://b', knowsDetours: true, onProbed() {} };
+  const link = { peer: 2n, url: 'http://b', hasExtensions: true, onProbed() {} };
   new Prober(env as unknown as EtcdPeerEnvironment, link);
   for (const bytes of [BUSY_LINK_BYTES - 1, BUSY_LINK_BYTES, 0]) {
     traffic.sentBytes += bytes;

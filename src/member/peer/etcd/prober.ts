@@ -1,10 +1,12 @@
 /** Periodically measures a peer's response time. */
+
 import { type OutgoingRequest, setAlignedTimer, type Timer } from '../../../base/platform/index.ts';
 import { EMPTY_BYTES } from '../../../base/stdx/index.ts';
 import { PROBE_HEADER, requestHeaders } from './admission.ts';
 import { BUSY_LINK_BYTES, PROBE_BYTES } from './detour/limits.ts';
 import type { EtcdPeerEnvironment } from './environment.ts';
 import { PROBE_MS } from './limits.ts';
+import { isFailure } from './requests.ts';
 
 export const PROBE_PATH = '/raft/probing';
 export const PROBE_BODY = new Uint8Array(PROBE_BYTES);
@@ -24,7 +26,7 @@ export function probeRequest(
 export interface ProbedLink {
   readonly peer: bigint;
   readonly url: string | undefined;
-  readonly knowsDetours: boolean | undefined;
+  readonly hasExtensions: boolean | undefined;
   /** Gets the response time of each periodic probe, or undefined if it has failed. */
   onProbed(ms: number | undefined): void;
 }
@@ -57,7 +59,7 @@ export class Prober {
         if (hasResponded) roundTrips.noteResponse(now - began, now);
         else roundTrips.noteFailure(now);
         this.#link.onProbed(hasResponded ? now - began : undefined);
-      }, this.#wasQuiet() && this.#link.knowsDetours);
+      }, this.#wasQuiet() && this.#link.hasExtensions);
     });
   }
 
@@ -75,7 +77,7 @@ export class Prober {
       ? probeRequest(this.#env, peer, server, 'routine')
       : { method: 'GET', server, path: PROBE_PATH, headers: {}, body: EMPTY_BYTES, sharesConnection: true };
     this.#env.requests.send(request, PROBE_MS, (response) =>
-      done(typeof response !== 'string' && response.status === 200),
+      done(!isFailure(response) && response.status === 200),
     );
   }
 }

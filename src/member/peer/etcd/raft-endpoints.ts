@@ -1,28 +1,25 @@
 /** Serves the peer endpoints under `/raft`, which open streams and accept messages. */
+
 import { ByteReader, MalformedError } from '../../../base/stdx/index.ts';
 import {
-  announcedUrls,
   clusterRefusal,
-  DETOURS_FEATURE,
-  FEATURES_HEADER,
   INSTANCE_HEADER,
   idOf,
   messageRefusal,
   PROBE_HEADER,
-  priorityIn,
   refusal,
   responseHeaders,
   streamRefusal,
   wrongMethod,
 } from './admission.ts';
-import { KEY_HEADER, VIA_HEADER } from './detour/relayed-requests.ts';
+import { announcementIn } from './announcement.ts';
 import type { EtcdPeerEnvironment } from './environment.ts';
 import type { EtcdLinks } from './etcd-links.ts';
+import { FEATURES_HEADER, hasExtensions, RESPONSE_FEATURES } from './features.ts';
 import { type IncomingRequest, type Respond, readWhole } from './incoming-request.ts';
 import { POSTED_BYTES_MAX } from './limits.ts';
 import { PROBE_BODY } from './prober.ts';
 import { readMessage } from './read-message.ts';
-import { RENEWALS_FEATURE } from './renew-batch.ts';
 import { StreamSender } from './stream-sender.ts';
 import { utcTime } from './utc-time.ts';
 
@@ -44,28 +41,22 @@ export function serveStream(
   const denial = streamRefusal(env, links, request, from);
   const link = denial === undefined && from !== undefined ? links.linkTo(from) : undefined;
   if (link === undefined) return respond(denial ?? refusal(env, 404, 'error sender not found'));
-  link.program = request.header('x-server-program') === 'quoin' ? 'quoin' : 'etcd';
-  link.peerPriority = priorityIn(request);
-  link.streamUrls = announcedUrls(request);
-  link.peerKey = request.header(KEY_HEADER);
-  link.peerRelay = idOf(request.header(VIA_HEADER));
-  // The peer has found the link broken, perhaps by a packet that is too large for it.
-  if (link.peerRelay !== undefined && link.relay === undefined) link.isSuspected = true;
-  links.onConnected(link.peer, (name) => request.header(name), true);
+  const header = (name: string) => request.header(name);
+  link.noteAnnouncement(announcementIn(request));
+  links.onConnected(link.peer, header, true);
   respond({
     status: 200,
     headers: {
       ...responseHeaders(env),
       ...links.programHeaders(),
-      [FEATURES_HEADER]:
-        links.failover === undefined ? RENEWALS_FEATURE : `${RENEWALS_FEATURE},${DETOURS_FEATURE}`,
+      ...(links.failover !== undefined && { [FEATURES_HEADER]: RESPONSE_FEATURES }),
     },
     body: (writer) => {
       const sender = new StreamSender(kind === 'msgapp' ? 'msgapp' : 'message', link.peer, writer, env, () =>
         link.detach(sender, 'the peer has stopped reading'),
       );
       request.onGone = () => link.detach(sender, 'the peer closed the stream');
-      link.attach(sender, (request.header(FEATURES_HEADER) ?? '').split(','));
+      link.attach(sender, hasExtensions(header));
     },
   });
 }

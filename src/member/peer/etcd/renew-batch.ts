@@ -6,9 +6,6 @@ import { BATCH_REST_MS } from './limits.ts';
 /** The request is a `LeaseRenewals`, and the response a `LeaseRenewalTtls`. */
 export const RENEWALS_PATH = '/quoin/renewals';
 
-/** A member that serves the path lists this among the features in its response to a request for a stream. */
-export const RENEWALS_FEATURE = 'renewals';
-
 /**
  * Renews at least one lease; one heartbeat round confirms all. A first renewal or an expired lease also waits for a log
  * entry, which must not hold up the other clients of the batch.

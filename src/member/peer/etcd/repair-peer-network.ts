@@ -1,5 +1,5 @@
 /** The peer port of a member that is being repaired. It takes snapshots for the repair, and no message of Raft. */
-import type { Clock, HttpCaller, LogSink } from '../../../base/platform/index.ts';
+import type { Clock, Failure, HttpCaller, LogSink } from '../../../base/platform/index.ts';
 import { decodeUtf8, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.ts';
 import { API_VERSION } from '../../../rpc/wire/index.ts';
 import type {
@@ -30,7 +30,7 @@ import {
   REPAIR_SNAPSHOT_PATH,
   STATUS_PATH,
 } from './repair-messages.ts';
-import { Requests, type WholeResponse } from './requests.ts';
+import { isFailure, Requests, type WholeResponse } from './requests.ts';
 
 export interface RepairPeerNetworkOptions {
   readonly self: Omit<EtcdSelf, 'peerUrls'>;
@@ -68,7 +68,7 @@ export class RepairPeerNetwork implements RepairNetwork {
 
   async status(url: string): Promise<PeerStatus> {
     const response = await this.#send('GET', url, STATUS_PATH, EMPTY_BYTES);
-    if (typeof response === 'string') return { kind: 'silent' };
+    if (isFailure(response)) return { kind: 'silent' };
     const { incarnation, self } = this.#options;
     const theirs = incarnationIn(response.header);
     if (
@@ -89,7 +89,7 @@ export class RepairPeerNetwork implements RepairNetwork {
 
   async request(url: string, request: RepairRequest): Promise<string | undefined> {
     const response = await this.#send('POST', url, REPAIR_PATH, encodeRepairJson(request));
-    if (typeof response === 'string') return response;
+    if (isFailure(response)) return response.text;
     return response.status === 202
       ? undefined
       : decodeUtf8(response.body, 0, response.body.length).trim().slice(0, 200);
@@ -100,7 +100,7 @@ export class RepairPeerNetwork implements RepairNetwork {
     server: string,
     path: string,
     body: Uint8Array,
-  ): Promise<WholeResponse | string> {
+  ): Promise<WholeResponse | Failure> {
     const { self, electionMs } = this.#options;
     const headers = {
       'X-Etcd-Cluster-ID': self.clusterId.toString(16),

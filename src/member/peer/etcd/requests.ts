@@ -1,5 +1,13 @@
 /** Short requests to peers whose responses are read in one piece. */
-import type { Clock, HttpCall, HttpCaller, OutgoingRequest, Timer } from '../../../base/platform/index.ts';
+import {
+  type Clock,
+  type Failure,
+  type HttpCall,
+  type HttpCaller,
+  type OutgoingRequest,
+  otherFailure,
+  type Timer,
+} from '../../../base/platform/index.ts';
 import { concatBytes } from '../../../base/stdx/index.ts';
 import { CALL_RESPONSE_BYTES_MAX } from '../limits.ts';
 import { RESPONSE_MS } from './limits.ts';
@@ -10,8 +18,9 @@ export interface WholeResponse {
   header(name: string): string | undefined;
 }
 
-/** A string is the reason why there is no response. */
-export type ResponseDone = (response: WholeResponse | string) => void;
+export type ResponseDone = (response: WholeResponse | Failure) => void;
+
+export const isFailure = (response: WholeResponse | Failure): response is Failure => 'kind' in response;
 
 export interface RequestPorts {
   readonly http: HttpCaller;
@@ -24,8 +33,8 @@ export interface RequestLimits {
   readonly isStrict?: boolean;
 }
 
-export const NO_RESPONSE = 'no response in time';
-export const RESPONSE_TOO_LARGE = 'the response is too large';
+export const NO_RESPONSE: Failure = { kind: 'silent', text: 'no response in time' };
+export const RESPONSE_TOO_LARGE = otherFailure('the response is too large');
 
 export class Requests {
   readonly #ports: RequestPorts;
@@ -51,10 +60,10 @@ export class Requests {
     let status = 0;
     let header: WholeResponse['header'] = () => undefined;
     let timer: Timer | undefined;
-    const end = (response: WholeResponse | string): void => {
+    const end = (response: WholeResponse | Failure): void => {
       timer?.cancel();
       if (!this.#calls.delete(call)) return;
-      if (typeof response === 'string') call.destroy();
+      if (isFailure(response)) call.destroy();
       done(response);
     };
     const wait = (ms: number): void => {
@@ -75,7 +84,7 @@ export class Requests {
         bytes += chunk.length;
         if (bytes > responseBytesMax) end(RESPONSE_TOO_LARGE);
       },
-      onEnd: (problem) => end(problem ?? { status, header, body: concatBytes(chunks) }),
+      onEnd: (failure) => end(failure ?? { status, header, body: concatBytes(chunks) }),
     });
     this.#calls.set(call, { cancel: () => timer?.cancel(), done });
     wait(timeoutMs);
@@ -85,7 +94,7 @@ export class Requests {
   failAll(reason: string): void {
     const calls = [...this.#calls.values()];
     this.stop();
-    for (const { done } of calls) done(reason);
+    for (const { done } of calls) done(otherFailure(reason));
   }
 
   stop(): void {

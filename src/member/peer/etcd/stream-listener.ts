@@ -2,35 +2,31 @@
  * Reads one stream from a peer. The stream is the endless response to a request, which is retried at each of the peer's
  * URLs in turn whenever the stream is lost.
  */
-import type { HttpCall, Timer } from '../../../base/platform/index.ts';
+
+import { type Failure, type HttpCall, otherFailure, type Timer } from '../../../base/platform/index.ts';
 import { MalformedError } from '../../../base/stdx/index.ts';
 import type { Message } from '../../../raft/index.ts';
 import { DEFAULT_LEADER_PRIORITY, type PeerNotice } from '../../server/index.ts';
 import { REFUSED_RETRY_MS } from '../limits.ts';
 import { ReconnectDelay } from '../reconnect-delay.ts';
 import {
-  DETOURS_FEATURE,
-  FAILOVER_FEATURE,
-  FEATURES_HEADER,
   ID_IN_USE,
   INCARNATION_MISMATCH,
   INSTANCE_HEADER,
   idOf,
   incarnationIn,
-  LOCKS_FEATURE,
   otherIncarnationText,
-  PRIORITY_FEATURE,
   PRIORITY_HEADER,
   requestHeaders,
-  SHARED_LEAVES_FEATURE,
-  STALLS_FEATURE,
 } from './admission.ts';
 import { AppendStreamReader } from './append-stream.ts';
 import { KEY_HEADER } from './detour/relayed-requests.ts';
 import type { EtcdPeerEnvironment } from './environment.ts';
+import { FEATURES_HEADER, REQUEST_FEATURES } from './features.ts';
 import { DIAL_MS, DOUBT_MS, KEEPALIVE_INTERVAL_MS, RESPONSE_MS, SILENCE_MS } from './limits.ts';
 import { MessageStreamReader } from './message-stream.ts';
 import { RefusalText } from './refusal-text.ts';
+import { NO_RESPONSE } from './requests.ts';
 import type { StreamKind } from './stream-sender.ts';
 
 export interface ListenerOwner {
@@ -46,24 +42,16 @@ export interface ListenerOwner {
   onNotice(notice: PeerNotice): void;
   /** `header` reads the response. */
   onOpen(url: string, header: (name: string) => string | undefined): void;
-  onLost(wasOpen: boolean, reason: string): void;
+  onLost(wasOpen: boolean, failure: Failure): void;
   /** Nothing arrived for too long, not even a keepalive. `onLost` is called next. */
   onSilent(reason: string): void;
   /** The member at the URL reports that this member was removed. */
   onRemoved(url: string): void;
 }
 
-const SILENT = 'the peer sent nothing for too long';
+const SILENT: Failure = { kind: 'silent', text: 'the peer sent nothing for too long' };
 const NOT_YET: readonly number[] = [404, 503];
 const GONE = 410;
-const FEATURES = [
-  FAILOVER_FEATURE,
-  PRIORITY_FEATURE,
-  LOCKS_FEATURE,
-  SHARED_LEAVES_FEATURE,
-  STALLS_FEATURE,
-  DETOURS_FEATURE,
-].join(',');
 
 export class StreamListener {
   readonly #kind: StreamKind;
@@ -107,7 +95,8 @@ export class StreamListener {
 
   /** Gives up the stream or the attempt, and asks at `url` at once. */
   reopen(url: string): void {
-    if (this.#openSince !== undefined) this.#lose(this.#call!, 'the route to the peer has changed');
+    if (this.#openSince !== undefined)
+      this.#lose(this.#call!, otherFailure('the route to the peer has changed'));
     this.#call?.destroy();
     this.#call = undefined;
     this.#closedAt = this.#env.clock.now();
@@ -160,7 +149,7 @@ export class StreamListener {
           ...requestHeaders(this.#env),
           'X-Raft-To': this.#peer.toString(16),
           'X-Server-Program': 'quoin',
-          ...(this.#owner.wantsFailover && { [FEATURES_HEADER]: FEATURES }),
+          ...(this.#owner.wantsFailover && { [FEATURES_HEADER]: REQUEST_FEATURES }),
           ...(key !== undefined && { [KEY_HEADER]: key }),
           ...(priority !== DEFAULT_LEADER_PRIORITY && { [PRIORITY_HEADER]: `${priority}` }),
         },
@@ -175,13 +164,13 @@ export class StreamListener {
           instance = header(INSTANCE_HEADER);
           if (status !== 200) return;
           if (idOf(header('x-etcd-cluster-id')) !== self.clusterId)
-            this.#lose(call, 'the response is from another cluster');
+            this.#lose(call, otherFailure('the response is from another cluster'));
           else if (incarnation?.differsFrom(stream.incarnation) === true)
             this.#loseForeign(call, url, stream.incarnation);
           else this.#open(call, url, header);
         },
         onData: (chunk) => this.#read(call, url, stream, chunk),
-        onEnd: (problem) => this.#ended(call, url, stream, problem),
+        onEnd: (failure) => this.#ended(call, url, stream, failure),
       },
     );
     this.#call = call;
@@ -191,7 +180,7 @@ export class StreamListener {
   #expectResponse(call: HttpCall, ms: number): void {
     if (this.#call !== call) return;
     this.#timer?.cancel();
-    this.#timer = this.#env.clock.setTimer(ms, () => this.#lose(call, 'no response in time'));
+    this.#timer = this.#env.clock.setTimer(ms, () => this.#lose(call, NO_RESPONSE));
   }
 
   #open(call: HttpCall, url: string, header: (name: string) => string | undefined): void {
@@ -210,7 +199,7 @@ export class StreamListener {
     if (leftMs > 0) {
       this.#timer = clock.setTimer(leftMs, () => this.#watch(call));
     } else if (isDoubted) {
-      this.#owner.onSilent(SILENT);
+      this.#owner.onSilent(SILENT.text);
       this.#lose(call, SILENT);
     } else {
       this.#timer = clock.setTimer(DOUBT_MS, () => this.#watch(call, true));
@@ -230,16 +219,16 @@ export class StreamListener {
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       counters.failedReceives++;
-      this.#lose(call, `malformed stream: ${error.message}`);
+      this.#lose(call, otherFailure(`malformed stream: ${error.message}`));
     }
   }
 
-  #ended(call: HttpCall, url: string, stream: StreamResponse, problem: string | undefined): void {
+  #ended(call: HttpCall, url: string, stream: StreamResponse, failure: Failure | undefined): void {
     if (this.#call !== call) return;
     const { status, refusal } = stream;
     const { incarnation } = this.#env;
     if (status === 0 || status === 200) {
-      this.#lose(call, problem ?? 'the peer closed the stream');
+      this.#lose(call, failure ?? otherFailure('the peer closed the stream'));
       return;
     }
     if (
@@ -261,16 +250,16 @@ export class StreamListener {
       error: refusal,
     });
     // A peer that has not started yet, or does not know this member yet, soon will.
-    this.#lose(call, refusal, NOT_YET.includes(status) ? undefined : REFUSED_RETRY_MS);
+    this.#lose(call, otherFailure(refusal), NOT_YET.includes(status) ? undefined : REFUSED_RETRY_MS);
     if (status === GONE) this.#owner.onRemoved(url);
   }
 
   #loseForeign(call: HttpCall, url: string, incarnation: string | undefined): void {
     this.#env.incarnation?.noteConflict('history', otherIncarnationText(url, incarnation));
-    this.#lose(call, INCARNATION_MISMATCH, REFUSED_RETRY_MS);
+    this.#lose(call, otherFailure(INCARNATION_MISMATCH), REFUSED_RETRY_MS);
   }
 
-  #lose(call: HttpCall, reason: string, retryMs?: number): void {
+  #lose(call: HttpCall, failure: Failure, retryMs?: number): void {
     if (this.#call !== call) return;
     const since = this.#openSince;
     this.#call = undefined;
@@ -283,7 +272,7 @@ export class StreamListener {
     // A stream that opened and then broke does not skip its backoff.
     this.#mayWake = retryMs === undefined && since === undefined;
     this.#retryIn(retryMs ?? this.#backOff.next());
-    this.#owner.onLost(since !== undefined, reason);
+    this.#owner.onLost(since !== undefined, failure);
   }
 
   #retryIn(ms: number): void {

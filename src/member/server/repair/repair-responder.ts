@@ -23,8 +23,6 @@ export interface RepairRequest {
   readonly indexMin: number;
   /** Set if the member has lost its log. Only the leader of this term may then help. */
   readonly leaderTerm?: number | undefined;
-  /** Only a donor of release 0.9 reads this. Without it, that sends a snapshot of up to twice the size. */
-  readonly readsSharedLeaves?: boolean | undefined;
 }
 
 export interface RepairResponder {

@@ -215,7 +215,7 @@ async function fillDataDir(
   { progress }: LogSink,
   fill: (backend: Database) => Promise<ImportedFile>,
 ): Promise<void> {
-  const backend = await openDatabase(join(restoreFolder(folders), 'db'), { mayPack: () => true });
+  const backend = await openDatabase(join(restoreFolder(folders), 'db'), { mayPack: true });
   let imported: ImportedFile;
   try {
     imported = await fill(backend);

@@ -1,4 +1,5 @@
 /** One end of a connection, and the process that holds it. */
+import type { Failure } from '../../../base/platform/index.ts';
 import type { IncomingRequest, Respond } from '../../../member/peer/index.ts';
 import type { FailoverReceiver } from '../../../member/server/index.ts';
 import type { Machine } from '../network/machine.ts';
@@ -19,7 +20,7 @@ export interface ConnectionEnd {
   process: WebProcess | undefined;
   /** True if the process closed it, or knows that the connection is lost. */
   isClosed: boolean;
-  onLost: ((problem: string) => void) | undefined;
+  onLost: ((failure: Failure) => void) | undefined;
   /** Resets the whole connection. */
   reset(): void;
   /** Nothing passes any more, and neither end is told. */
@@ -27,3 +28,11 @@ export interface ConnectionEnd {
   /** Called when the process dies. Its kernel closes this end, unless the power has failed. */
   abandon(hasPower: boolean): void;
 }
+
+/** What the errors of a socket mean to a member. */
+export const FAILURES = {
+  ECONNREFUSED: { kind: 'refused', text: 'ECONNREFUSED' },
+  ECONNRESET: { kind: 'other', text: 'ECONNRESET' },
+  ENOTFOUND: { kind: 'unknown-host', text: 'ENOTFOUND' },
+  ETIMEDOUT: { kind: 'silent', text: 'ETIMEDOUT' },
+} as const satisfies Record<string, Failure>;

@@ -2,9 +2,10 @@
  * A connection between two machines. A fault may cut it, which each end may or may not notice. A process that
  * exits closes it, whereas a power failure leaves the other end waiting.
  */
+import { CONNECTION_CLOSED, type Failure } from '../../../base/platform/index.ts';
 import type { SimNetwork } from '../network/sim-network.ts';
 import { ByteFlow, type FlowOwner } from './byte-flow.ts';
-import type { ConnectionEnd, WebProcess } from './connection-end.ts';
+import { type ConnectionEnd, FAILURES, type WebProcess } from './connection-end.ts';
 import type { BrokenLinks } from './link-faults.ts';
 
 /** How long the ends take to notice that it was cut. */
@@ -37,7 +38,7 @@ export class Connection implements FlowOwner {
   readonly down: ByteFlow;
   readonly #machines: Machines;
   /** The error with which a broken link has rejected the connection. */
-  #rejection: string | undefined;
+  #rejection: keyof typeof FAILURES | undefined;
 
   constructor(machines: Machines, client: WebProcess, server: number) {
     this.#machines = machines;
@@ -84,7 +85,9 @@ export class Connection implements FlowOwner {
     this.down.break();
     for (const end of [this.client, this.server]) {
       if (prng.chance((1 + options.reportChance) / 2)) {
-        end.process?.machine.later(prng.float() * NOTICE_MS_MAX, 'reset', () => this.lose(end, 'ECONNRESET'));
+        end.process?.machine.later(prng.float() * NOTICE_MS_MAX, 'reset', () =>
+          this.lose(end, FAILURES.ECONNRESET),
+        );
       } else {
         this.#loseLate(end);
       }
@@ -96,7 +99,7 @@ export class Connection implements FlowOwner {
     this.up.break();
     this.down.break();
     for (const end of [this.client, this.server])
-      end.process?.machine.later(0, 'reset', () => this.lose(end, 'ECONNRESET'));
+      end.process?.machine.later(0, 'reset', () => this.lose(end, FAILURES.ECONNRESET));
   }
 
   #hang(): void {
@@ -109,7 +112,7 @@ export class Connection implements FlowOwner {
   #loseLate(end: ConnectionEnd): void {
     if (end.isClosed) return;
     const ms = end === this.client ? CLIENT_KEEP_ALIVE_MS : SERVER_KEEP_ALIVE_MS;
-    end.process?.machine.later(ms, 'keep-alive', () => this.lose(end, 'ETIMEDOUT'));
+    end.process?.machine.later(ms, 'keep-alive', () => this.lose(end, FAILURES.ETIMEDOUT));
   }
 
   #otherThan(end: ConnectionEnd): ConnectionEnd {
@@ -124,7 +127,7 @@ export class Connection implements FlowOwner {
     if (other.isClosed) return;
     if (this.network.prng.chance(RESET_CHANCE)) flow.drop();
     if (other.process !== undefined || end === this.client) {
-      flow.send(0, () => this.lose(other, 'the connection was closed'));
+      flow.send(0, () => this.lose(other, CONNECTION_CLOSED));
     }
   }
 
@@ -137,8 +140,8 @@ export class Connection implements FlowOwner {
   }
 
   /** An end learns that the connection is lost. */
-  lose(end: ConnectionEnd, problem: string): void {
-    if (this.#leave(end)) end.onLost?.(problem);
+  lose(end: ConnectionEnd, failure: Failure): void {
+    if (this.#leave(end)) end.onLost?.(failure);
   }
 
   #leave(end: ConnectionEnd): boolean {
@@ -166,8 +169,8 @@ export class Connection implements FlowOwner {
   }
 
   onUnexpected(from: ConnectionEnd): void {
-    const problem = this.#rejection ?? (this.server.process === undefined ? 'ECONNREFUSED' : 'ECONNRESET');
+    const code = this.#rejection ?? (this.server.process === undefined ? 'ECONNREFUSED' : 'ECONNRESET');
     const ms = this.network.transitMs(this.#otherThan(from).address, from.address, 0);
-    from.process?.machine.later(ms, 'reset', () => this.lose(from, problem));
+    from.process?.machine.later(ms, 'reset', () => this.lose(from, FAILURES[code]));
   }
 }

@@ -1,6 +1,6 @@
 /** The server's end of a request, and its response. */
 
-import type { BodyFlow, BodyReader, OutgoingRequest } from '../../../base/platform/index.ts';
+import type { BodyFlow, BodyReader, Failure, OutgoingRequest } from '../../../base/platform/index.ts';
 import { concatBytes, encodeUtf8 } from '../../../base/stdx/index.ts';
 import type { IncomingRequest, PeerResponse, PeerWriter } from '../../../member/peer/index.ts';
 import type { Connection } from './connection.ts';
@@ -9,7 +9,7 @@ import type { Connection } from './connection.ts';
 export interface ResponseReader {
   head(status: number, headers: Readonly<Record<string, string>>): void;
   data(chunk: Uint8Array): void;
-  end(problem: string | undefined): void;
+  end(failure: Failure | undefined): void;
 }
 
 const HEAD_BYTES = 300;

@@ -1,5 +1,5 @@
 /** The client's end of a request. */
-import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../../base/platform/index.ts';
+import type { Failure, HttpCall, HttpCallHandlers, OutgoingRequest } from '../../../base/platform/index.ts';
 import type { Connection } from './connection.ts';
 import { headerOf, type ResponseReader, ServedRequest } from './served-request.ts';
 
@@ -36,7 +36,7 @@ export class SimHttpCall implements HttpCall, ResponseReader {
 
   begin(connection: Connection): void {
     this.#connection = connection;
-    connection.client.onLost = (problem) => this.end(problem);
+    connection.client.onLost = (failure) => this.end(failure);
     const server = new ServedRequest(this.request, connection, this);
     this.#server = server;
     const { prng, options, isHealthy } = connection.network;
@@ -55,13 +55,13 @@ export class SimHttpCall implements HttpCall, ResponseReader {
     if (!this.#isOver) this.#handlers.onData(chunk);
   }
 
-  /** `problem` is undefined after a complete response. */
-  end(problem: string | undefined): void {
+  /** `failure` is undefined after a complete response. */
+  end(failure: Failure | undefined): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.resume();
-    this.#onOver(this.#connection, problem === undefined && this.#isSent);
-    this.#handlers.onEnd(problem);
+    this.#onOver(this.#connection, failure === undefined && this.#isSent);
+    this.#handlers.onEnd(failure);
   }
 
   get bufferedBytes(): number {

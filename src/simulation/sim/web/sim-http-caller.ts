@@ -8,7 +8,7 @@ import type {
   OutgoingRequest,
 } from '../../../base/platform/index.ts';
 import type { Connection } from './connection.ts';
-import type { WebProcess } from './connection-end.ts';
+import { FAILURES, type WebProcess } from './connection-end.ts';
 import { SimHttpCall } from './sim-http-call.ts';
 import type { SimWeb } from './sim-web.ts';
 
@@ -90,7 +90,7 @@ export class SimHttpCaller implements HttpCaller {
 
   #begin(call: SimHttpCall, connection: Connection | undefined): void {
     if (connection !== undefined) call.begin(connection);
-    else this.#process.machine.later(1, 'dial', () => call.end('ENOTFOUND'));
+    else this.#process.machine.later(1, 'dial', () => call.end(FAILURES.ENOTFOUND));
   }
 
   close(): void {

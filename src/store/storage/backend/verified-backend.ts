@@ -22,15 +22,15 @@ import { PACK_BYTES_MAX } from './packs/pack.ts';
 export class VerifiedBackend implements ReplaceableBackend {
   readonly disk: BackendDisk | undefined;
   readonly #inner: ReplaceableBackend;
-  readonly #mayPack: () => boolean;
+  readonly #mayPack: boolean;
   readonly #options: IntegrityOptions;
   #content: VerifiedContent;
 
   /**
-   * `mayPack` returns true while new records may go into packs. Throws DamageError, as every later
+   * `mayPack` is true if new records may go into packs. Throws DamageError, as every later
    * read may.
    */
-  constructor(inner: ReplaceableBackend, options: IntegrityOptions, mayPack: () => boolean = () => false) {
+  constructor(inner: ReplaceableBackend, options: IntegrityOptions, mayPack = false) {
     this.#options = options;
     this.#inner = inner;
     this.disk = inner.disk && this.#diskOf(inner.disk);
@@ -73,11 +73,8 @@ export class VerifiedBackend implements ReplaceableBackend {
     return commitTo(this.#content, (whole) => this.#inner.commit(whole), fill);
   }
 
-  /**
-   * Available only where packs are allowed, because data of format 1 has no partial commits.
-   */
   get commitInParts(): ReplaceableBackend['commitInParts'] {
-    if (this.#inner.commitInParts === undefined || !this.#mayPack()) return undefined;
+    if (this.#inner.commitInParts === undefined) return undefined;
     return (fill) => this.#commitInParts(fill);
   }
 

@@ -58,7 +58,7 @@ class MemoryWorkspace implements Workspace {
 
   async newBackend(): ReturnType<Workspace['newBackend']> {
     const memory = new MemoryBackend();
-    const backend = new VerifiedBackend(memory, { checksum: CRC32C, path: 'db' }, () => true);
+    const backend = new VerifiedBackend(memory, { checksum: CRC32C, path: 'db' }, true);
     return { name: String(this.backends.push(memory) - 1), backend, remove: () => backend.close() };
   }
 

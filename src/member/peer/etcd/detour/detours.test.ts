@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { LinkedMembers, urlOf } from '../../../../../tests/support/fixtures/peer/linked-members.ts';
 import { ChunkReader, snapshotOf } from '../../../../../tests/support/fixtures/peer/recorders.ts';
 import { EMPTY_BYTES } from '../../../../base/stdx/index.ts';
-import { Requests } from '../requests.ts';
+import { isFailure, Requests } from '../requests.ts';
 import { RELAYED_REQUESTS_MAX } from './limits.ts';
 import { KEY_HEADER } from './relayed-requests.ts';
 
@@ -133,7 +133,7 @@ test('no detour involves a member that has not announced the feature', async () 
 test('no detour gets around a refused certificate, even if only one end refuses', async () => {
   const cluster = await started();
   cluster.breakLink((call) =>
-    call.break(call.request.server === urlOf(1n) ? 'x509: certificate is revoked' : 'ECONNRESET'),
+    call.break(call.request.server === urlOf(1n) ? { kind: 'untrusted', text: 'revoked' } : undefined),
   );
   await cluster.run(3000);
   assert.equal(await heartbeatsIn(cluster), 0);
@@ -178,7 +178,7 @@ function askRelay(
       sharesConnection: false,
     },
     60_000,
-    (response) => void (status = typeof response === 'string' ? undefined : response.status),
+    (response) => void (status = isFailure(response) ? undefined : response.status),
   );
   return () => status;
 }

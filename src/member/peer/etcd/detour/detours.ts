@@ -43,9 +43,10 @@ export class Detours implements LinkWatcher, RoutedLinks {
   }
 
   detourTo(url: string): ReturnType<RoutedLinks['detourTo']> {
-    for (const link of this.#parts.links())
-      if (link.relay !== undefined && link.urls().includes(url))
-        return { peer: link.peer, relay: link.relay };
+    for (const link of this.#parts.links()) {
+      const { relay } = link.route;
+      if (relay !== undefined && link.urls().includes(url)) return { peer: link.peer, relay };
+    }
     return undefined;
   }
 
@@ -56,7 +57,7 @@ export class Detours implements LinkWatcher, RoutedLinks {
     for (const link of this.#parts.links()) {
       if (!link.mayTakeDetours) {
         this.forget(link);
-        if (link.relay !== undefined) link.reroute(link.url ?? '', undefined);
+        if (link.route.relay !== undefined) link.reroute(link.url ?? '', undefined);
         continue;
       }
       const { keeper, dueSince } = this.#watches.get(link) ?? this.#watch(link, member.heartbeatMs, now);

@@ -1,5 +1,12 @@
 /** Passes requests on between two members that cannot reach each other (docs/decisions/0025-a-broken-link.md). */
-import type { BodyFlow, HttpCall, HttpCaller, HttpCallHandlers } from '../../../../base/platform/index.ts';
+import {
+  type BodyFlow,
+  type Failure,
+  type HttpCall,
+  type HttpCaller,
+  type HttpCallHandlers,
+  otherFailure,
+} from '../../../../base/platform/index.ts';
 import { idOf, incarnationRefusal, refusal } from '../admission.ts';
 import type { EtcdPeerEnvironment } from '../environment.ts';
 import type { EtcdLink } from '../etcd-link.ts';
@@ -56,7 +63,7 @@ export class Relay {
     const mismatch = incarnationRefusal(env, request);
     if (mismatch !== undefined) return respond(mismatch);
     const links = [...this.#parts.links()].filter(({ takesPartInDetours }) => takesPartInDetours);
-    const source = links.find(({ ownKey }) => ownKey === request.header(KEY_HEADER));
+    const source = links.find(({ route }) => route.ownKey === request.header(KEY_HEADER));
     if (source === undefined) return respond(refusal(env, 401, 'a relay serves only connected members'));
     const target = links.find(({ peer }) => peer === idOf(id));
     if (target === undefined || target === source) return respond(refusal(env, 502, NO_ROUTE));
@@ -151,20 +158,20 @@ class RelayedRequest implements HttpCallHandlers {
     if (this.#writer?.write(chunk) === false) this.#call?.pause();
   }
 
-  onEnd(problem: string | undefined): void {
+  onEnd(failure: Failure | undefined): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#onEnd();
     // The rest of an upload is discarded, so that its sender gets to read the response.
     this.#flow?.resume();
     if (this.#writer === undefined) this.#respond(refusal(this.#env, 502, NO_ROUTE));
-    else if (problem === undefined) this.#writer.end();
+    else if (failure === undefined) this.#writer.end();
     else this.#writer.destroy();
   }
 
   abort(): void {
     this.#call?.destroy();
-    this.onEnd(NO_ROUTE);
+    this.onEnd(otherFailure(NO_ROUTE));
   }
 
   #headers(header: (name: string) => string | undefined): Record<string, string> {

@@ -1,11 +1,7 @@
 /** What the three members of a detour agree on: the requests that may take it, and their headers. */
-import {
-  FEATURES_HEADER,
-  INCARNATION_HEADER,
-  INSTANCE_HEADER,
-  PRIORITY_HEADER,
-  PROBE_HEADER,
-} from '../admission.ts';
+
+import { INCARNATION_HEADER, INSTANCE_HEADER, PRIORITY_HEADER, PROBE_HEADER } from '../admission.ts';
+import { FEATURES_HEADER } from '../features.ts';
 
 /** The ID of the target follows, and then the path of the request. */
 export const RELAY_PATH = '/quoin/via/';

@@ -1,4 +1,5 @@
 /** Keeps one peer on a route that works: it starts searches, takes a detour, and returns to the direct link. */
+import { assert } from '../../../../base/stdx/index.ts';
 import type { EtcdPeerEnvironment } from '../environment.ts';
 import type { EtcdLink } from '../etcd-link.ts';
 import {
@@ -25,21 +26,37 @@ export interface RouteKeeperParts {
   onDeadRoute(): void;
 }
 
+/** During a detour, the direct link is probed until it works again. */
+interface Detour {
+  readonly kind: 'detour';
+  probeAt: number;
+  /** The number of prompt probes in a row. */
+  goodProbes: number;
+  giveUpProbe?: () => void;
+}
+
+type Routing = { readonly kind: 'direct' } | Detour;
+
+/** A search probes all routes. If the direct link has responded beside a relay, further probes confirm it. */
+interface Inquiry {
+  readonly kind: 'searching' | 'confirming';
+  stop(): void;
+}
+
 export class RouteKeeper {
   readonly #link: EtcdLink;
   readonly #parts: RouteKeeperParts;
-  #search: Pick<Search, 'stop'> | undefined;
+  #routing: Routing = { kind: 'direct' };
+  #inquiry: Inquiry | undefined;
   #searchAt = Number.NEGATIVE_INFINITY;
   #pauseMs = 0;
   /** When the direct link last got new streams, after a failure or a detour. */
   #triedDirectAt = Number.NEGATIVE_INFINITY;
   #returnedAt = Number.NEGATIVE_INFINITY;
-  /** The probes of the direct link during a detour: the next one's time, the prompt ones in a row, and how many end the detour. */
-  #probeAt = 0;
-  #goodProbes = 0;
+  /** The number of prompt probes in a row that end a detour. It grows while the link flaps. */
   #neededProbes = RETURN_PROBES;
+  /** Each failed probe of the direct link moves on to the peer's next URL. */
   #failedProbes = 0;
-  #giveUpReturnProbe: (() => void) | undefined;
   #giveUpOldProbe: (() => void) | undefined;
 
   constructor(link: EtcdLink, parts: RouteKeeperParts) {
@@ -49,26 +66,30 @@ export class RouteKeeper {
 
   tick(now: number): void {
     const link = this.#link;
-    if (this.#search !== undefined) return;
-    if (link.relay !== undefined) this.#considerReturn(now);
-    if (!link.isSuspected && (now < this.#searchAt || !this.#parts.isOverdue())) return;
-    link.isSuspected = false;
+    assert(
+      (this.#routing.kind === 'direct') === (link.route.relay === undefined),
+      'only its keeper reroutes a link',
+    );
+    if (this.#inquiry !== undefined) return;
+    if (this.#routing.kind === 'detour') this.#considerReturn(this.#routing, now);
+    if (!link.route.isSuspected && (now < this.#searchAt || !this.#parts.isOverdue())) return;
+    link.route.isSuspected = false;
     this.#beginSearch(now);
   }
 
   stop(): void {
-    this.#search?.stop();
-    this.#giveUpReturnProbe?.();
+    this.#inquiry?.stop();
+    if (this.#routing.kind === 'detour') this.#routing.giveUpProbe?.();
     this.#giveUpOldProbe?.();
   }
 
   get #current(): Route {
-    return { url: this.#link.url ?? '', relay: this.#link.relay };
+    return { url: this.#link.url ?? '', relay: this.#link.route.relay };
   }
 
   /** The time that the distance alone adds to a probe on a new connection. */
   get #distanceMs(): number {
-    return Math.min(PROBE_ROUND_TRIPS * this.#link.roundTripMs, this.#parts.env.electionMs / 2);
+    return Math.min(PROBE_ROUND_TRIPS * this.#link.route.roundTripMs, this.#parts.env.electionMs / 2);
   }
 
   get #graceMs(): number {
@@ -80,89 +101,101 @@ export class RouteKeeper {
     const [link, current] = [this.#link, this.#current];
     const relays = [...this.#parts.links()].filter((each) => each !== link && each.takesPartInDetours);
     // A stream that is closed is being reopened anyway.
-    if (relays.length === 0 && link.relay === undefined && !link.hasOpenStream) return;
+    if (relays.length === 0 && link.route.relay === undefined && !link.hasOpenStream) return;
     if (now - this.#searchAt > SEARCH_PAUSE_ELECTIONS_MAX * env.electionMs) this.#pauseMs = 0;
     const routes = [
       ...link.urls().map((url) => ({ url, relay: undefined })),
       ...relays.map((relay) => ({ url: current.url, relay })),
     ];
     const done = (result: 'sound' | readonly Route[]): void => {
-      this.#search = undefined;
+      this.#endInquiry('searching');
       this.#searchAt = env.clock.now() + this.#pauseMs;
       this.#pauseMs = Math.min(2 * this.#pauseMs + heartbeatMs, SEARCH_PAUSE_ELECTIONS_MAX * env.electionMs);
       if (result !== 'sound') this.#choose(result);
     };
-    this.#search = new Search(routes, { env, link, current, graceMs: this.#graceMs, isOverdue, done });
+    const search = new Search(routes, { env, link, current, graceMs: this.#graceMs, isOverdue, done });
+    this.#beginInquiry({ kind: 'searching', stop: () => search.stop() });
+  }
+
+  #beginInquiry(inquiry: Inquiry): void {
+    assert(this.#inquiry === undefined, 'a link has one inquiry at a time');
+    this.#inquiry = inquiry;
+  }
+
+  #endInquiry(kind: Inquiry['kind']): void {
+    assert(this.#inquiry?.kind === kind, 'only the inquiry in progress has a result');
+    this.#inquiry.stop();
+    this.#inquiry = undefined;
   }
 
   #choose(responded: readonly Route[]): void {
     const { clock, electionMs } = this.#parts.env;
     const link = this.#link;
     const direct = responded.find(({ relay }) => relay === undefined);
-    const relayed = link.isDistrusted ? undefined : responded.find(({ relay }) => relay?.takesPartInDetours);
+    const relayed = link.route.isDistrusted
+      ? undefined
+      : responded.find(({ relay }) => relay?.takesPartInDetours);
     const hasRelapsed = clock.now() - this.#triedDirectAt < RELAPSE_ELECTIONS * electionMs;
-    const isLeft = hasRelapsed || (link.relay ?? link.peerRelay) !== undefined;
+    const isLeft = hasRelapsed || (link.route.relay ?? link.announced?.relay) !== undefined;
     const route = relayed ?? direct;
     if (direct !== undefined && relayed !== undefined && !isLeft) this.#confirm(direct, relayed);
     else if (route !== undefined) this.#take(route);
-    else if (link.relay !== undefined && !link.hasOpenStream)
+    else if (link.route.relay !== undefined && !link.hasOpenStream)
       this.#take({ ...this.#current, relay: undefined }, false);
   }
 
   /** A link that loses packets often passes one probe, and new streams would hang on it. */
   #confirm(direct: Route, relayed: Route): void {
+    assert(this.#routing.kind === 'direct', 'a detour ends by its own probes');
     let left = CONFIRMING_PROBES;
     const note = (isPrompt: boolean): void => {
       if (isPrompt && --left > 0) return;
-      this.#search?.stop();
-      this.#search = undefined;
+      this.#endInquiry('confirming');
       this.#take(isPrompt || !relayed.relay?.takesPartInDetours ? direct : relayed);
     };
     const probes = Array.from({ length: left }, () =>
       probeRoute(this.#parts.env, this.#link, direct, 2 * this.#graceMs, note),
     );
-    this.#search = {
+    this.#beginInquiry({
+      kind: 'confirming',
       stop() {
         for (const giveUp of probes) giveUp();
       },
-    };
+    });
   }
 
-  #considerReturn(now: number): void {
+  #considerReturn(detour: Detour, now: number): void {
     const { env } = this.#parts;
     const link = this.#link;
     const urls = link.urls();
     const direct = { url: urls[this.#failedProbes % urls.length] ?? '', relay: undefined };
-    if (link.isDistrusted) return this.#take(direct, false);
+    if (link.route.isDistrusted) return this.#take(direct, false);
     // A link that seems to work again is better than a relay that has gone.
-    if (this.#goodProbes >= (link.hasOpenStream ? this.#neededProbes : 1)) {
+    if (detour.goodProbes >= (link.hasOpenStream ? this.#neededProbes : 1)) {
       this.#returnedAt = now;
       return this.#take(direct);
     }
-    if (now < this.#probeAt) return;
-    this.#probeAt = now + RETURN_PROBE_ELECTIONS * env.electionMs;
-    this.#giveUpReturnProbe = probeRoute(
-      env,
-      link,
-      direct,
-      env.electionMs / 2 + this.#distanceMs,
-      (isPrompt) => {
-        this.#goodProbes = isPrompt ? this.#goodProbes + 1 : 0;
-        if (!isPrompt) this.#failedProbes++;
-      },
-    );
+    if (now < detour.probeAt) return;
+    detour.probeAt = now + RETURN_PROBE_ELECTIONS * env.electionMs;
+    detour.giveUpProbe = probeRoute(env, link, direct, env.electionMs / 2 + this.#distanceMs, (isPrompt) => {
+      detour.goodProbes = isPrompt ? detour.goodProbes + 1 : 0;
+      if (!isPrompt) this.#failedProbes++;
+    });
   }
 
   #take(route: Route, hasResponded = true): void {
     const { env, onMoved, onDeadRoute } = this.#parts;
     const [link, old, now] = [this.#link, this.#current, env.clock.now()];
+    assert(this.#inquiry === undefined, 'the route stays as it is during an inquiry');
+    assert(route.relay !== link, 'a link is not its own relay');
     this.stop();
     this.#log(old, route, hasResponded);
     if (route.relay !== undefined && old.relay === undefined) this.#setNeededProbes(now);
     // The new streams may hang too, so the next search need not pause.
     if (route.relay === undefined && hasResponded) this.#triedDirectAt = this.#searchAt = now;
-    this.#goodProbes = 0;
-    this.#probeAt = now + RETURN_PROBE_ELECTIONS * env.electionMs;
+    const probeAt = now + RETURN_PROBE_ELECTIONS * env.electionMs;
+    this.#routing =
+      route.relay === undefined ? { kind: 'direct' } : { kind: 'detour', probeAt, goodProbes: 0 };
     link.reroute(route.url, route.relay);
     onMoved();
     if (isSameRoute(old, route)) return;

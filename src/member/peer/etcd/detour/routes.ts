@@ -1,9 +1,11 @@
 /** Sends each request to a peer by that peer's route: directly, or through its relay. */
-import type {
-  HttpCall,
-  HttpCaller,
-  HttpCallHandlers,
-  OutgoingRequest,
+import {
+  type Failure,
+  type HttpCall,
+  type HttpCaller,
+  type HttpCallHandlers,
+  type OutgoingRequest,
+  otherFailure,
 } from '../../../../base/platform/index.ts';
 import { incarnationHeaders } from '../admission.ts';
 import type { EtcdPeerEnvironment } from '../environment.ts';
@@ -21,20 +23,27 @@ export function through(
       ...request,
       server: relay.url ?? '',
       path: `${RELAY_PATH}${peer.toString(16)}${request.path}`,
-      headers: { ...request.headers, ...incarnationHeaders(env), [KEY_HEADER]: relay.peerKey ?? '' },
+      headers: {
+        ...request.headers,
+        ...incarnationHeaders(env),
+        [KEY_HEADER]: relay.announced?.relayKey ?? '',
+      },
       // A request that hangs must not take one of the few connections that are kept for the relay itself.
       sharesConnection: relayedKindOf(request.path) === 'lease',
     };
     // The relay's own response says nothing about the peer, so the caller sees only a failed connection.
-    let refusal: string | undefined;
+    let refusal: Failure | undefined;
     return env.http.call(relayed, {
       ...handlers,
       onHead(status, header) {
         if (header(VIA_HEADER) !== undefined) handlers.onHead(status, header);
-        else refusal = `member ${relay.peer.toString(16)} did not pass the request on (status ${status})`;
+        else
+          refusal = otherFailure(
+            `member ${relay.peer.toString(16)} did not pass the request on (status ${status})`,
+          );
       },
       onData: (chunk) => (refusal === undefined ? handlers.onData(chunk) : undefined),
-      onEnd: (problem) => handlers.onEnd(refusal ?? problem),
+      onEnd: (failure) => handlers.onEnd(refusal ?? failure),
     });
   };
   return { call, close: () => {} };

@@ -27,7 +27,12 @@ async function resultOf({ currentResponds = false, isOverdue = false, peerRelay,
   }
   const self = { clusterId: 7n, memberId: 1n, peerUrls: [] };
   const env = { http, clock: http.clock, electionMs: 1000, self, version: () => '3.5.30' };
-  const link = { peer: 2n, peerRelay, isHeardSince: () => true, noteDirectOutcome() {} };
+  const link = {
+    peer: 2n,
+    announced: { relay: peerRelay },
+    isHeardSince: () => true,
+    route: { noteDirectOutcome() {} },
+  };
   let result: unknown;
   new Search([CURRENT, OTHER], {
     env: env as unknown as EtcdPeerEnvironment,

@@ -6,7 +6,7 @@ import type { Timer } from '../../../../base/platform/index.ts';
 import type { EtcdPeerEnvironment } from '../environment.ts';
 import type { EtcdLink } from '../etcd-link.ts';
 import { probeRequest } from '../prober.ts';
-import { Requests } from '../requests.ts';
+import { isFailure, Requests } from '../requests.ts';
 import { PATIENCE_FACTOR } from './limits.ts';
 import { through } from './routes.ts';
 
@@ -31,8 +31,8 @@ export function probeRoute(
   const http = relay === undefined ? env.http : through(relay, link.peer, env);
   const requests = new Requests({ http, clock: env.clock }, { isStrict: true });
   requests.send(probeRequest(env, link.peer, url, 'search'), timeoutMs, (response) => {
-    if (relay === undefined) link.noteDirectOutcome(typeof response === 'string' ? response : undefined);
-    done(typeof response !== 'string' && response.status === 200);
+    if (relay === undefined) link.route.noteDirectOutcome(isFailure(response) ? response : undefined);
+    done(!isFailure(response) && response.status === 200);
   });
   return () => requests.stop();
 }
@@ -93,7 +93,7 @@ export class Search {
   /** True if the peer has found the direct link broken, and another route responds. A lossy link may still look sound from here. */
   get #followsPeer(): boolean {
     const { link, current } = this.#parts;
-    const hasPeerLeft = current.relay === undefined && link.peerRelay !== undefined;
+    const hasPeerLeft = current.relay === undefined && link.announced?.relay !== undefined;
     return hasPeerLeft && this.#responded.some((route) => !isSameRoute(route, current));
   }
 

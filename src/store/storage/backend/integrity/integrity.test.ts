@@ -10,7 +10,7 @@ import { MANIFEST_KEY } from './manifest.ts';
 type Stored = readonly [Table, Uint8Array, Uint8Array];
 
 function open(inner: MemoryBackend, more = {}): VerifiedBackend {
-  return new VerifiedBackend(inner, { checksum: CRC32C, path: 'db', ...more }, () => true);
+  return new VerifiedBackend(inner, { checksum: CRC32C, path: 'db', ...more }, true);
 }
 
 function recordsOf(reader: BackendReader): Stored[] {

@@ -44,7 +44,7 @@ export class VerifiedContent {
   #room = EMPTY_BYTES;
   #roomAt = 0;
 
-  constructor(stored: BackendReader, mayPack: () => boolean, options: IntegrityOptions) {
+  constructor(stored: BackendReader, mayPack: boolean, options: IntegrityOptions) {
     const checksums = new RecordChecksums(options);
     const committed = (): Manifest => readManifest(stored, checksums);
     this.#stored = stored;

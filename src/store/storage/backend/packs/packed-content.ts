@@ -28,7 +28,7 @@ function placeOf(main: number, sub: number): number | string {
 export class PackedContent {
   readonly reader: PackedReader;
   readonly #inner: BackendReader;
-  readonly #mayPack: () => boolean;
+  readonly #mayPack: boolean;
   readonly #packer = new RecordPacker();
   readonly #editor: PackEditor;
   /** The packs of the commits in progress, in commit order. */
@@ -36,7 +36,7 @@ export class PackedContent {
   /** True if the last deleted record was not in a pack. The next one probably is not either. */
   #wasAlone = false;
 
-  constructor(inner: BackendReader, mayPack: () => boolean) {
+  constructor(inner: BackendReader, mayPack: boolean) {
     this.#inner = inner;
     this.#mayPack = mayPack;
     this.reader = new PackedReader(inner, this.#packer.unpacked);
@@ -74,7 +74,7 @@ export class PackedContent {
       void packs.byPlace.set(placeOf(main, sub), pack);
     const packer = this.#packer;
     const editor = this.#editor;
-    const mayPack = this.#mayPack();
+    const mayPack = this.#mayPack;
     const deleteFromPack = (key: Uint8Array): boolean => this.#deleteFromPack(key);
     packer.begin(tx, note, packs.blocks);
     editor.begin(tx, note);

@@ -21,8 +21,8 @@ const EMPTY: Uint8Array = new Uint8Array(0);
 backendConformance('packed', async () => {
   const inner = new MemoryBackend();
   return {
-    backend: new VerifiedBackend(inner, OPTIONS, () => true),
-    reopen: async () => new VerifiedBackend(inner, OPTIONS, () => true),
+    backend: new VerifiedBackend(inner, OPTIONS, true),
+    reopen: async () => new VerifiedBackend(inner, OPTIONS, true),
     dispose: async () => {},
   };
 });
@@ -112,7 +112,7 @@ for (const bytesMax of [30, 400, 3000]) {
     const model = new Model(new Prng(seed + bytesMax), bytesMax);
     const { prng } = model;
     const inner = new MemoryBackend();
-    let backend = new VerifiedBackend(inner, OPTIONS, () => true);
+    let backend = new VerifiedBackend(inner, OPTIONS, true);
     let packsMax = 0;
     for (let round = 0; round < 60; round++) {
       const commits: Promise<void>[] = [];
@@ -126,7 +126,7 @@ for (const bytesMax of [30, 400, 3000]) {
       }
       await Promise.all(commits);
       packsMax = Math.max(packsMax, packsIn(inner));
-      if (prng.chance(0.1)) backend = new VerifiedBackend(inner, OPTIONS, () => true);
+      if (prng.chance(0.1)) backend = new VerifiedBackend(inner, OPTIONS, true);
       assertSame(linesOf(backend), model.lines(), `round ${round}`);
       for (let i = 0; i < 4 && model.records.length > 0; i++) {
         const { key, value } = prng.pick(model.records);
@@ -154,7 +154,7 @@ for (const bytesMax of [30, 400, 3000]) {
 
 test('small neighbours take a twentieth of the records', async () => {
   const inner = new MemoryBackend();
-  const backend = new VerifiedBackend(inner, OPTIONS, () => true);
+  const backend = new VerifiedBackend(inner, OPTIONS, true);
   await backend.commit((tx) => {
     for (let main = 2; main < 3202; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
   });
@@ -165,13 +165,11 @@ test('small neighbours take a twentieth of the records', async () => {
 
 test('without packing, each record is stored separately', async () => {
   const inner = new MemoryBackend();
-  let mayPack = false;
-  const backend = new VerifiedBackend(inner, OPTIONS, () => mayPack);
-  await backend.commit((tx) => {
+  await new VerifiedBackend(inner, OPTIONS).commit((tx) => {
     for (let main = 2; main < 300; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
   });
   assert.equal(packsIn(inner), 0);
-  mayPack = true;
+  const backend = new VerifiedBackend(inner, OPTIONS, true);
   await backend.commit((tx) => {
     for (let main = 300; main < 600; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
     for (let main = 2; main < 300; main += 2) tx.delete('key', keyOf(main, 0));
@@ -182,7 +180,7 @@ test('without packing, each record is stored separately', async () => {
 
 test('a damaged pack is named', async () => {
   const inner = new MemoryBackend();
-  const backend = new VerifiedBackend(inner, OPTIONS, () => true);
+  const backend = new VerifiedBackend(inner, OPTIONS, true);
   await backend.commit((tx) => {
     for (let main = 1; main < 200; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
   });
@@ -194,14 +192,6 @@ test('a damaged pack is named', async () => {
   const pack = inner.get('key', name)!.slice();
   await inner.commit((tx) => tx.put('key', name, pack.subarray(0, pack.length - 1)));
   assert.throws(() => linesOf(backend), /db: the record at revision \d+ does not match its checksum/);
-});
-
-test('without leave to pack there are no commits in parts, whose mark release 0.1 does not know', () => {
-  let mayPack = false;
-  const backend = new VerifiedBackend(new MemoryBackend(), OPTIONS, () => mayPack);
-  assert.equal(typeof backend.commitInParts, 'undefined');
-  mayPack = true;
-  assert.equal(typeof backend.commitInParts, 'function');
 });
 
 test('a late record, such as the placeholder of a bumped revision, is read in order', async () => {
@@ -222,7 +212,7 @@ test('a late record, such as the placeholder of a bumped revision, is read in or
         for (let main = 2; main < 110; main++) assert.ok(staged.get('key', keyOf(main, 0, main === late)));
         return linesOf(staged);
       };
-      const packed = new VerifiedBackend(new MemoryBackend(), OPTIONS, () => true);
+      const packed = new VerifiedBackend(new MemoryBackend(), OPTIONS, true);
       assertSame(await write(packed), await write(new MemoryBackend()), `revision ${late}`);
     }
   }
@@ -230,7 +220,7 @@ test('a late record, such as the placeholder of a bumped revision, is read in or
 
 test('a commit that is heard late, as from the file before a defragmentation, brings nothing back', async () => {
   const inner = new MemoryBackend();
-  const backend = new VerifiedBackend(inner, OPTIONS, () => true);
+  const backend = new VerifiedBackend(inner, OPTIONS, true);
   const commit = inner.commit.bind(inner);
   inner.commit = (fill) => commit(fill).then(() => new Promise(() => {}));
   void backend.commit((tx) => {
@@ -243,7 +233,7 @@ test('a commit that is heard late, as from the file before a defragmentation, br
 
 test('a record too large for a pack is deleted without a read', async (t) => {
   const inner = new MemoryBackend();
-  const backend = new VerifiedBackend(inner, OPTIONS, () => true);
+  const backend = new VerifiedBackend(inner, OPTIONS, true);
   await backend.commit((tx) => {
     for (let main = 1; main < 100; main++)
       tx.put('key', keyOf(main, 0), new Uint8Array(main === 50 ? 2001 : 10));
@@ -262,7 +252,7 @@ for (const [writer, changes] of [
   test(`a record of ${writer} is found by one look into the database`, async () => {
     const inner = new MemoryBackend();
     const keys = Array.from({ length: 4800 }, (_, i) => keyOf(32 + Math.floor(i / changes), i % changes));
-    await new VerifiedBackend(inner, OPTIONS, () => true).commit((tx) => {
+    await new VerifiedBackend(inner, OPTIONS, true).commit((tx) => {
       for (const key of keys) tx.put('key', key, new Uint8Array(150));
     });
     let looks = 0;

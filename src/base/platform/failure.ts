@@ -1,0 +1,18 @@
+/** Why a connection or a request has failed. Code decides by the kind, and the text is only for people. */
+export interface Failure {
+  readonly kind: FailureKind;
+  readonly text: string;
+}
+
+/**
+ * - `refused`: the host has responded that nothing listens at the address.
+ * - `unknown-host`: the host's name cannot be resolved.
+ * - `untrusted`: one side has rejected the other's certificate.
+ * - `silent`: nothing has come in time.
+ */
+export type FailureKind = 'refused' | 'unknown-host' | 'untrusted' | 'silent' | 'other';
+
+/** A failure that no decision tells apart from others. */
+export const otherFailure = (text: string): Failure => ({ kind: 'other', text });
+
+export const CONNECTION_CLOSED = otherFailure('the connection was closed');
