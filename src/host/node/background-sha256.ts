@@ -3,9 +3,10 @@
  * only whole messages there, so this calls the OpenSSL that Node.js exports to addons. A worker thread would
  * need its own heap, and aborts the process if it cannot get one.
  */
+
 import { createHash, type Hash } from 'node:crypto';
 import { assert, ByteWriter } from '../../base/stdx/index.ts';
-import { loadPackage } from './runtime/load-package.ts';
+import { bindLibc } from './runtime/libc.ts';
 
 /** Smaller inputs take less time to hash than the library takes to load. */
 export const BACKGROUND_BYTES_MIN = 16 * 1024 * 1024;
@@ -33,18 +34,17 @@ let openSsl: OpenSsl | undefined;
 
 /** Undefined where this Node.js does not export it, or koffi has no binary. */
 function loadOpenSsl(): OpenSsl | undefined {
-  try {
-    const koffi = loadPackage<typeof import('koffi')>('koffi');
-    const program = koffi.load(null);
-    const update = program.func('int SHA256_Update(void *, const void *, size_t)');
-    return {
-      init: program.func('int SHA256_Init(void *)'),
-      update: (...args) => update.async(...args),
-      final: program.func('int SHA256_Final(void *, void *)'),
-    };
-  } catch {
-    return undefined;
-  }
+  return bindLibc(
+    (program) => {
+      const update = program.func('int SHA256_Update(void *, const void *, size_t)');
+      return {
+        init: program.func('int SHA256_Init(void *)'),
+        update: (...args) => update.async(...args),
+        final: program.func('int SHA256_Final(void *, void *)'),
+      };
+    },
+    ['linux', 'darwin'],
+  );
 }
 
 export class BackgroundSha256 {

@@ -1,5 +1,5 @@
 /** Makes this process the parent of its descendants whose own parents have exited, so that it can still find them. */
-import { loadPackage } from './runtime/load-package.ts';
+import { bindLibc } from './runtime/libc.ts';
 
 const PR_SET_CHILD_SUBREAPER = 36;
 const WNOHANG = 1;
@@ -11,13 +11,9 @@ export interface Adoption {
 
 /** Undefined on systems other than Linux, or without koffi's binary. */
 export function adoptOrphans(): Adoption | undefined {
-  if (process.platform !== 'linux') return undefined;
-  try {
-    const libc = loadPackage<typeof import('koffi')>('koffi').load(null);
+  return bindLibc((libc) => {
     const waitpid = libc.func('int waitpid(int, void *, int)');
     libc.func('int prctl(int, ulong, ulong, ulong, ulong)')(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
     return { reap: (pid) => void waitpid(pid, null, WNOHANG) };
-  } catch {
-    return undefined;
-  }
+  });
 }

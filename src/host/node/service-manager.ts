@@ -2,8 +2,9 @@
  * Reports the service's state to systemd, or whatever sets `NOTIFY_SOCKET` (`sd_notify`). The message must be
  * a Unix datagram from this process. Node.js supports only UDP datagrams, so the C library sends it.
  */
-import { constants } from 'node:os';
+
 import type { LogSink } from '../../base/platform/index.ts';
+import { loadLibc } from './runtime/libc.ts';
 
 const AF_UNIX = 1;
 const SOCK_DGRAM = 2;
@@ -31,22 +32,18 @@ function addressOf(name: string): Buffer {
 }
 
 async function sendDatagram(address: Buffer, message: Buffer): Promise<void> {
-  const { default: koffi } = await import('koffi');
-  const library = koffi.load(null);
+  const library = loadLibc();
   const socket = library.func('int socket(int, int, int)');
   const sendTo = library.func('long sendto(int, const void *, size_t, int, const void *, uint)');
   const close = library.func('int close(int)');
-  const failure = (call: string): Error => {
-    const code = Object.entries(constants.errno).find(([, number]) => number === koffi.errno())?.[0];
-    return new Error(`${call}: ${code ?? koffi.errno()}`);
-  };
+  const failure = (call: string): Error => new Error(`${call}: ${library.errorName()}`);
   const descriptor = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0) as number;
   if (descriptor < 0) throw failure('socket');
   try {
     for (let attempt = 1; ; attempt++) {
       const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
       if (sendTo(descriptor, message, message.length, flags, address, address.length) >= 0) return;
-      if (koffi.errno() !== constants.errno.EAGAIN || attempt === ATTEMPTS) throw failure('sendto');
+      if (library.errorName() !== 'EAGAIN' || attempt === ATTEMPTS) throw failure('sendto');
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
   } finally {

@@ -165,11 +165,16 @@ function checkOptions(options: ServerOptions): void {
   } catch (error) {
     throw new ConfigError((error as Error).message, 1);
   }
-  // npm only warns if Node.js is too old.
-  if (Uint8Array.prototype.toHex === undefined)
-    throw new ConfigError(`Quoin needs Node.js 26.4 or later, but this is ${process.version}.`, 1);
-  // The native modules for the database and its lock need more of Node.js than these provide.
   const runtime = ['Bun', 'Deno'].find((name) => name.toLowerCase() in process.versions);
+  const [major, minor] = process.versions.node.split('.').map(Number) as [number, number];
+  // npm only warns if Node.js is too old. Bun and Deno report the release that they imitate.
+  if (
+    runtime === undefined
+      ? major < 26 || (major === 26 && minor < 10)
+      : Uint8Array.prototype.toHex === undefined
+  )
+    throw new ConfigError(`Quoin needs Node.js 26.10 or later, but this is ${process.versions.node}.`, 1);
+  // The native modules for the database and its lock need more of Node.js than Bun and Deno provide.
   if (runtime !== undefined && options.memory !== true) {
     throw new ConfigError(
       `a server with a data directory needs Node.js. On ${runtime}, use memory: true.`,

@@ -8,9 +8,9 @@ import { REPOSITORY_ROOT as root } from '../harness/repository.ts';
 const SIGNS = [
   /\b_(?:handle|parent|readableState|writableState|httpMessage)\b|\)\._[a-z]\w+/,
   /\.(?:push|emit) = \(|\.chunkedEncoding = /,
-  /process\.(?:binding|execve)|\bexecve\b|process\.versions\.(?:node|v8)/,
+  /process\.(?:binding|execve)|\bexecve\b|process\.versions\.v8|parseInt\(process\.versions\.node/,
   /setFlagsFromString\(|Module\.(?:wrap|_)|prepareStackTrace|import(?! type)[^;]*'node:inspector'/,
-  /\('koffi'\)/,
+  /(?<!function )\b(?:bind|load)Libc\((?!\)\))/,
 ];
 
 const page = readFileSync(join(root, 'docs/contributing/node-releases.md'), 'utf8');

@@ -1,7 +1,8 @@
 /** Removes a tool's decrypted files however the tool ends, unless it crashes or gets SIGKILL. */
+
 import { rmSync } from 'node:fs';
 import { constants } from 'node:os';
-import { loadPackage } from '../runtime/load-package.ts';
+import { bindLibc } from '../runtime/libc.ts';
 
 /** Those that end a process by default. The tools and Node.js already ignore SIGUSR1, SIGPIPE and SIGXFSZ. */
 const ENDING_SIGNALS = (
@@ -28,19 +29,15 @@ export function removeTree(path: string): void {
 }
 
 /** Undefined on systems other than Linux, or without koffi's binary. */
-function loadLibc() {
-  if (process.platform !== 'linux') return undefined;
-  try {
-    const libc = loadPackage<typeof import('koffi')>('koffi').load(null);
+function signalCalls() {
+  return bindLibc((libc) => {
     return { signal: libc.func('intptr_t signal(int, intptr_t)'), exit: libc.func('void _exit(int)') };
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** For tools: runs `work`, and then `cleanUp`. A signal ends the process after `cleanUp`, or is ignored. */
 export async function withCleanUp<T>(cleanUp: () => void, work: () => Promise<T>): Promise<T> {
-  const libc = loadLibc();
+  const libc = signalCalls();
   const interrupt = (signal: NodeJS.Signals): void => {
     cleanUp();
     // `process.exit` waits for lmdb's writer, which may be waiting for this thread.

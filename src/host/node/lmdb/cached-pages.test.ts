@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { eventually } from '../../../../tests/support/harness/index.ts';
 import { attempt, EMPTY_BYTES, whenLoaded } from '../../../base/stdx/index.ts';
 import { TableScan } from '../../../store/mvcc/index.ts';
-import { loadPackage } from '../runtime/load-package.ts';
+import { loadLibc } from '../runtime/libc.ts';
 import { LmdbBackend } from './backend.ts';
 import { CorruptBackendError } from './check.ts';
 
@@ -21,7 +21,7 @@ const RECORDS = Array.from({ length: 1000 }, (_, i) => ({
 
 /** Takes the file's pages from this process's maps, and then from the page cache. */
 function evict(path: string): void {
-  const libc = loadPackage<typeof import('koffi')>('koffi').load(null);
+  const libc = loadLibc();
   for (const line of readFileSync('/proc/self/maps', 'utf8').split('\n')) {
     const [start = 0, end = 0] = line.split(/[- ]/, 2).map((hex) => Number.parseInt(hex, 16));
     if (line.endsWith(path))

@@ -1,6 +1,5 @@
 /** The calls of the C library for a mapped file, which Node.js does not offer. Addresses are plain numbers. */
-import { getSystemErrorName } from 'node:util';
-import { loadPackage } from '../runtime/load-package.ts';
+import { bindLibc } from '../runtime/libc.ts';
 
 const PROT_READ = 1;
 const MAP_SHARED = 1;
@@ -28,10 +27,7 @@ export interface MappingCalls {
 }
 
 function load(): MappingCalls | undefined {
-  if (process.platform !== 'linux') return undefined;
-  try {
-    const koffi = loadPackage<typeof import('koffi')>('koffi');
-    const libc = koffi.load(null);
+  return bindLibc((libc) => {
     const mmap = libc.func('intptr_t mmap(intptr_t, size_t, int, int, int, int64_t)');
     const madvise = libc.func('int madvise(intptr_t, size_t, int)');
     const mincore = libc.func('int mincore(intptr_t, size_t, uint8_t *)');
@@ -46,19 +42,16 @@ function load(): MappingCalls | undefined {
       },
       unmap: libc.func('int munmap(intptr_t, size_t)'),
       askCached: (address, bytes, into) => mincore(address, bytes, into) === 0,
-      refusalToTell: () =>
-        mincore(0, 0, new Uint8Array(1)) === 0 ? undefined : getSystemErrorName(-koffi.errno()),
+      refusalToTell: () => (mincore(0, 0, new Uint8Array(1)) === 0 ? undefined : libc.errorName()),
       copy: libc.func('void memcpy(uint8_t *, intptr_t, size_t)'),
       lock(address, bytes) {
-        if (mlock(address, bytes) !== 0) throw new Error(`mlock: ${getSystemErrorName(-koffi.errno())}`);
+        if (mlock(address, bytes) !== 0) throw new Error(`mlock: ${libc.errorName()}`);
       },
       unlock: libc.func('int munlock(intptr_t, size_t)'),
       isInherited: (fd) => fcntl(fd, F_GETFD, 0) === 0,
       closeOnExec: (fd) => fcntl(fd, F_SETFD, FD_CLOEXEC),
     };
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 let loaded: MappingCalls | undefined;

@@ -2,8 +2,9 @@
  * Accepts the connections that wait in a listener's backlog. Node.js accepts one in each event-loop iteration, so a busy member would
  * need seconds for a crowd, and a health probe would wait behind it.
  */
+
 import { type Server, Socket } from 'node:net';
-import { loadPackage } from '../runtime/load-package.ts';
+import { bindLibc } from '../runtime/libc.ts';
 
 /** So many take a few milliseconds. */
 const ACCEPTED_AT_ONCE = 64;
@@ -14,15 +15,8 @@ const FLAGS = 0o4000 | 0o2000000;
 type Accept = (listener: number, address: null, length: null, flags: number) => number;
 
 function loadAccept(): Accept | undefined {
-  if (process.platform !== 'linux' || 'bun' in process.versions || 'deno' in process.versions)
-    return undefined;
-  try {
-    return loadPackage<typeof import('koffi')>('koffi')
-      .load(null)
-      .func('int accept4(int, void *, void *, int)');
-  } catch {
-    return undefined;
-  }
+  if ('bun' in process.versions || 'deno' in process.versions) return undefined;
+  return bindLibc((libc) => libc.func('int accept4(int, void *, void *, int)'));
 }
 
 /** Follows each connection that Node.js accepts with those behind it. They are paused, and have no Nagle delay. */

@@ -1,5 +1,5 @@
 /** The controls of glibc's allocator, which keeps freed memory unless it is told otherwise. Other C libraries have none. */
-import { loadPackage } from './load-package.ts';
+import { bindLibc } from './libc.ts';
 
 /** The parameters of `mallopt`. */
 const M_TRIM_THRESHOLD = -1;
@@ -20,9 +20,7 @@ export interface Allocator {
 }
 
 function load(): Allocator | undefined {
-  if (process.platform !== 'linux') return undefined;
-  try {
-    const library = loadPackage<typeof import('koffi')>('koffi').load(null);
+  return bindLibc((library) => {
     const trim = library.func('int malloc_trim(size_t)');
     const set = library.func('int mallopt(int, int)');
     return {
@@ -34,9 +32,7 @@ function load(): Allocator | undefined {
       trim: () => trim(0),
       trimInPool: () => new Promise((resolve) => trim.async(0, () => resolve())),
     };
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 let loaded: Allocator | undefined;

@@ -2,9 +2,10 @@
  * Catches the signals with which a process dies when lmdb meets a damaged or truncated file in its memory map. JavaScript
  * cannot handle them, so a C callback is registered. The thread that has the fault never continues.
  */
+
 import { constants } from 'node:os';
 import { threadPool } from '../thread-pool.ts';
-import { loadPackage } from './load-package.ts';
+import { bindLibc } from './libc.ts';
 
 const { SIGBUS, SIGSEGV, SIGABRT, SIGALRM } = constants.signals;
 const SIG_DFL = null;
@@ -18,14 +19,9 @@ const EXIT_SECONDS_MAX = 10;
  * dies of the signal. This does nothing on systems other than Linux, or without koffi's binary.
  */
 export function catchMappedFileFaults(onFault: (signal: string) => 'restart' | 'exit' | 'crash'): void {
-  if (process.platform !== 'linux') return;
-  let koffi: typeof import('koffi');
-  try {
-    koffi = loadPackage('koffi');
-  } catch {
-    return;
-  }
-  const libc = koffi.load(null);
+  const libc = bindLibc((loaded) => loaded);
+  if (libc === undefined) return;
+  const { koffi } = libc;
   const setHandler = libc.func('void *signal(int, void *)');
   const alarm = libc.func('unsigned int alarm(unsigned int)');
   const raise = libc.func('int raise(int)');

@@ -32,7 +32,7 @@ async function shakeHands(t: TestContext, options: SecureContextOptions, readsEa
   const see = (raw: Socket, socket: TLSSocket, peer: 'CLIENT' | 'SERVER') => {
     const tap = tapHandshake(raw, socket, peer);
     socket.setMaxSendFragment(512);
-    socket.getPeerX509Certificate = () => assert.fail('this call leaks');
+    socket.getPeerX509Certificate = () => assert.fail('this call holds memory');
     return once(socket, 'secure').then(() =>
       shownCertificates(socket, tap).map(({ source }) => source.fingerprint256),
     );

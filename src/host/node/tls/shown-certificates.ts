@@ -45,7 +45,7 @@ function parseShown(source: X509Certificate): ParsedCertificate {
 }
 
 /**
- * `getPeerX509Certificate()` leaks every certificate after the first, and `getPeerCertificate(true)` omits some, so those are
+ * `getPeerX509Certificate()` keeps a long chain in memory for many collections, and `getPeerCertificate(true)` omits some, so those are
  * read from the handshake (decision 4). The leaf always comes from OpenSSL, which has checked that the peer has its key.
  */
 function chainOf(socket: TLSSocket, tap: HandshakeTap): Buffer[] {
