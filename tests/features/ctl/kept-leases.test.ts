@@ -7,7 +7,9 @@ import {
   eventually,
   MemberProcess,
   skipWithoutServer,
+  TcpRelay,
   TestAuthority,
+  withLatency,
 } from '../../support/harness/index.ts';
 import { enableAuth } from '../backup/support.ts';
 import { runAsEtcdctl, runQuoinctl } from './runners.ts';
@@ -134,6 +136,23 @@ describe('leases of quoinctl', { skip: skipWithoutServer('quoin') }, () => {
     const before = renewalsOf(keeper);
     await member.start();
     await eventually(() => renewalsOf(keeper) > before, { details: () => keeper.output });
+  });
+
+  test('lease keep-alive goes on over a link that takes more than a sixth of the TTL', async (t) => {
+    const member = await launch(t);
+    const relay = await TcpRelay.open(member.clientPort, withLatency(1200));
+    t.after(() => relay.close());
+    await using client = connect(member.endpoint);
+    const far = { endpoint: relay.endpoint } as MemberProcess;
+    const keeper = await handOver(
+      t,
+      far,
+      await client.lease(6),
+      '--dial-timeout=20s',
+      '--command-timeout=20s',
+    );
+    await eventually(() => renewalsOf(keeper) > 3 || /Error/.test(keeper.output));
+    assert.doesNotMatch(keeper.output, /Error/);
   });
 
   test('a lease that is gone fails lease keep-alive, except under the name etcdctl', async (t) => {

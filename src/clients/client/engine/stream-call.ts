@@ -100,10 +100,9 @@ export class StreamCall {
     this.#wire?.resume();
   }
 
-  /** {@link cancel}, as the member does not answer: others are preferred for a while. */
+  /** Later calls prefer another member. The stream stays open. */
   blame(): void {
     if (this.#link !== undefined) this.#host.links.rest(this.#link);
-    this.cancel();
   }
 
   /** Ends the stream; no handler is called any more. */

@@ -2,9 +2,11 @@
  * The other members of the cluster, through which a tool renews and releases its leases while its own endpoints fail. They have
  * an engine of their own, so no other request can reach them.
  */
+
 import { Status } from '../../../base/stdx/index.ts';
 import type { ClientConnection } from '../../../rpc/transport/index.ts';
 import { TxnResponse } from '../../../rpc/wire/index.ts';
+import type { Endpoint } from '../engine/endpoint.ts';
 import { Engine, type EngineOptions } from '../engine/engine.ts';
 import { endpointsToFollow } from '../engine/member-sync.ts';
 import { sleep } from '../engine/timers.ts';
@@ -52,8 +54,10 @@ export class Fallback {
     this.#clusterId ??= header?.clusterId;
     if (own.isClosed || header === undefined || header.clusterId !== this.#clusterId) return;
     const peers = members.filter(({ id }) => id !== header.memberId);
-    const others = endpointsToFollow(own, peers).filter(({ name }) =>
-      own.named.every((named) => named.name !== name),
+    // Clusters with the same settings have the same ID, so the check below cannot tell a remote one from another on this host.
+    const isHere = own.named.some(isOnThisHost);
+    const others = endpointsToFollow(own, peers).filter(
+      (other) => own.named.every(({ name }) => name !== other.name) && (isHere || !isOnThisHost(other)),
     );
     if (this.members === undefined) {
       if (others.length === 0) return;
@@ -87,8 +91,12 @@ export class Fallback {
   }
 }
 
+function isOnThisHost({ address }: Endpoint): boolean {
+  return 'path' in address || /^(?:localhost|127(?:\.\d+){3}|0\.0\.0\.0|::1?)$/i.test(address.host);
+}
+
 /**
- * An advertised URL such as `localhost` can lead to another cluster, which must get no password and has no say about a lease.
+ * An advertised URL can lead to another cluster, which must get no password and has no say about a lease.
  * An empty transaction reveals the cluster's ID without a login or a leader.
  */
 function checkCluster(connection: ClientConnection, clusterId: bigint): Promise<void> {

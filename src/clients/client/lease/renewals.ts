@@ -16,7 +16,13 @@ export type OnBreak = (error: EtcdError | undefined) => void;
 
 interface PendingRequest {
   readonly askedAt: number;
-  readonly onRenewed: Renewed;
+  onRenewed: Renewed;
+}
+
+interface RenewalStream {
+  readonly call: StreamCall;
+  /** The requests that it has not answered, oldest first. Some may have been answered on another stream. */
+  readonly sent: Map<bigint, PendingRequest[]>;
 }
 
 export class Renewals {
@@ -24,7 +30,9 @@ export class Renewals {
   readonly #open = new Map<bigint, PendingRequest>();
   /** The leases that use the stream, each with the function that is told when it breaks. */
   readonly #users = new Map<bigint, OnBreak | undefined>();
-  #stream: StreamCall | undefined;
+  #stream: RenewalStream | undefined;
+  /** A stream that was given up. Its member may only be far away, so its responses still count. */
+  #slow: RenewalStream | undefined;
   #failures = 0;
   #reopening: Timer | undefined;
 
@@ -35,15 +43,19 @@ export class Renewals {
   /** Asks for a renewal, again and again if need be, until there is a response or {@link forget}. */
   renew(id: bigint, onRenewed: Renewed, onBreak?: OnBreak): void {
     this.#users.set(id, onBreak);
-    const askedAt = this.#open.get(id)?.askedAt ?? leaseTime(this.#engine.ports.clock);
-    this.#open.set(id, { askedAt, onRenewed });
+    const query = this.#open.get(id) ?? { askedAt: leaseTime(this.#engine.ports.clock), onRenewed };
+    query.onRenewed = onRenewed;
+    this.#open.set(id, query);
     if (this.#reopening === undefined) this.#send(id);
   }
 
   /** The member does not answer: ask another one. */
   goElsewhere(): void {
     if (this.#stream === undefined || this.#reopening !== undefined) return;
-    this.#stream.blame();
+    this.#stream.call.blame();
+    // The oldest requests are the first that a slow link answers.
+    if (this.#slow === undefined) this.#slow = this.#stream;
+    else this.#stream.call.cancel();
     this.#onEnd();
   }
 
@@ -51,28 +63,55 @@ export class Renewals {
   forget(id: bigint): void {
     this.#open.delete(id);
     this.#users.delete(id);
+    this.#closeSlowIfDone();
     if (this.#users.size > 0) return;
-    this.#stream?.cancel();
+    this.#stream?.call.cancel();
     this.#reopening?.cancel();
     this.#stream = undefined;
     this.#reopening = undefined;
   }
 
   #send(id: bigint): void {
-    this.#stream ??= this.#engine.stream(KEEP_ALIVE, {
+    this.#stream ??= this.#openStream();
+    const { call, sent } = this.#stream;
+    sent.set(id, [...(sent.get(id) ?? []), this.#open.get(id)!]);
+    call.send(LeaseKeepAliveRequest.toBytes({ id }));
+  }
+
+  #openStream(): RenewalStream {
+    const sent = new Map<bigint, PendingRequest[]>();
+    const call = this.#engine.stream(KEEP_ALIVE, {
       onMessage: (message, start, end) => {
         this.#failures = 0;
         const response = LeaseKeepAliveResponse.decode(message, start, end);
-        const query = this.#open.get(response.id);
+        const query = sent.get(response.id)?.shift();
+        if (sent.get(response.id)?.length === 0) sent.delete(response.id);
+        // A late response must not count for a later request, which would overstate the time that is left.
+        if (query === undefined || query !== this.#open.get(response.id)) return;
         this.#open.delete(response.id);
-        query?.onRenewed(response.ttl, query.askedAt, response);
+        this.#closeSlowIfDone();
+        query.onRenewed(response.ttl, query.askedAt, response);
       },
       onEnd: (error) => {
+        if (this.#slow?.sent === sent) {
+          this.#slow = undefined;
+          return;
+        }
         this.#onEnd();
         if (!this.#engine.isClosed) for (const onBreak of [...this.#users.values()]) onBreak?.(error);
       },
     });
-    this.#stream.send(LeaseKeepAliveRequest.toBytes({ id }));
+    return { call, sent };
+  }
+
+  #closeSlowIfDone(): void {
+    if (this.#slow === undefined) return;
+    for (const [id, queries] of this.#slow.sent) {
+      if (queries.includes(this.#open.get(id)!)) return;
+      this.#slow.sent.delete(id);
+    }
+    this.#slow.call.cancel();
+    this.#slow = undefined;
   }
 
   #onEnd(): void {
