@@ -52,12 +52,14 @@ test('the term rises again with each restore that raises the revision', async (t
   await write();
   const first = await save();
   const terms = [(await restore('snapshot', 'restore', first, ...bump(1))).raftTerm];
+  const second = await save();
+  assert.ok((await restore('snapshot', 'restore', first, ...bump(1000))).raftTerm > terms[0]! + 900);
   // The second file shows the first restore by its term. The first file shows neither, so only the bump can.
-  terms.push((await restore('snapshot', 'restore', await save(), ...bump(1))).raftTerm);
+  terms.push((await restore('snapshot', 'restore', second, ...bump(1))).raftTerm);
   terms.push((await restore('snapshot', 'restore', first, ...bump(5 * BILLION))).raftTerm);
   assert.deepEqual(
     terms.map((term) => Math.floor(term / BILLION)),
-    [1, 2, 5],
+    [1, 2, 6],
   );
   assert.equal((await restore('snapshot', 'restore', first, '--bump-revision=0')).raftTerm, 2);
 });

@@ -8,10 +8,10 @@ const TERM_STEP = 1_000_000_000;
 /**
  * The Raft term of a cluster whose restore has raised the revision to `revision`. Patroni refuses a cluster that reports a lower term
  * than it has seen for the same cluster ID. The old cluster may itself have been restored after the snapshot was saved. The snapshot's
- * term cannot show that, so the term is also at least the new revision, which the operator raises above all earlier ones.
+ * term cannot show that, so the term also follows the new revision, which the operator raises above all earlier ones.
  */
 export function raisedTerm(revision: number, snapshotTerm = 0): number {
-  return Math.max(revision, snapshotTerm + TERM_STEP);
+  return TERM_STEP + Math.max(revision, snapshotTerm);
 }
 
 /** The log begins after one entry for each initial member. Their term is always 1, by which members recognize a restored log. */
