@@ -94,6 +94,8 @@ test(
     const compilerOptions = {
       ...language,
       strict: true,
+      // Our source, which these programs import, needs it.
+      exactOptionalPropertyTypes: true,
       skipLibCheck: true,
       noEmit: true,
       allowImportingTsExtensions: true,
