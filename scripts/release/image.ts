@@ -1,7 +1,7 @@
 /** The file system and the settings of Quoin's image, and of the variant that stands in for etcd's. */
 import { chmodSync, cpSync, mkdirSync, readFileSync } from 'node:fs';
-import { stripTypeScriptTypes } from 'node:module';
 import { basename, join, relative } from 'node:path';
+import { transformSync } from 'rolldown/utils';
 import { API_VERSION, QUOIN_VERSION } from '../../src/rpc/wire/version.ts';
 import { distributionOf, packagesOf } from './components.ts';
 import { type Layer, layerOf, type RunConfig } from './oci.ts';
@@ -139,7 +139,7 @@ export function buildRoot(payload: Payload, root: string): void {
   }
   // Stripping the types at each start would cost more than the entry point's own work.
   const entryPoint = readFileSync(join(import.meta.dirname, 'entrypoint.ts'), 'utf8');
-  writeFile(join(root, ENTRY_POINT), stripTypeScriptTypes(entryPoint));
+  writeFile(join(root, ENTRY_POINT), transformSync('entrypoint.ts', entryPoint).code);
   const libraries = systemLibrariesOf(payload);
   addLibraries(root, libraries);
   const { systemScripts } = payload.runtime;
