@@ -1,4 +1,5 @@
 /** A member's log line for human eyes: the JSON object with time, message and fields in one short line. */
+import { Reworded } from '../../src/base/platform/index.ts';
 
 export interface LogLine {
   readonly text: string;
@@ -11,7 +12,6 @@ export interface LogLine {
 }
 
 const MESSAGE_OF_ROLE = / became ([a-z-]+) at term \d+$/;
-const MESSAGE_OF_READY = 'ready to serve client requests';
 
 function show(value: unknown): string {
   if (typeof value === 'string') return value;
@@ -36,7 +36,7 @@ export function readLogLine(line: string): LogLine {
     text: [time, ...head, String(msg), ...shown].join(' '),
     level: String(level),
     role: MESSAGE_OF_ROLE.exec(String(msg))?.[1],
-    serves: msg === MESSAGE_OF_READY,
+    serves: msg === Reworded.READY,
     record: { message: String(msg), fields },
   };
 }

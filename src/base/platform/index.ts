@@ -25,6 +25,7 @@ export type {
   Respond,
 } from './http-exchange.ts';
 export { SlowRequestLines } from './log-limit.ts';
+export { Notable, Reworded } from './log-messages.ts';
 export type { LogLevel, LogSink, Progress } from './log-sink.ts';
 export {
   bytesText,

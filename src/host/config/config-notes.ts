@@ -2,6 +2,7 @@
 import type { Endpoints } from './endpoints.ts';
 import { SERVER_FLAGS } from './flags/server-flags.ts';
 import type { ConfigNote, ResolvedFlags } from './resolved-flags.ts';
+import { Reworded } from '../../base/platform/index.ts';
 
 /** etcd's advice: requests are whole in memory, on every member. */
 const REQUEST_BYTES_RECOMMENDED = 10 * 1024 * 1024;
@@ -41,7 +42,7 @@ export function notesOf(flags: ResolvedFlags, { detectedHost }: Endpoints): Conf
   if (flags.value('name') === 'default') {
     notes.push({
       level: 'warn',
-      message: "it isn't recommended to use default name, please set a value for --name",
+      message: Reworded.DEFAULT_NAME,
       fields: {},
     });
   }

@@ -9,7 +9,7 @@
  */
 
 import type { MemoryPlan } from '../../base/memory/index.ts';
-import type { LogSink } from '../../base/platform/index.ts';
+import { type LogSink, Reworded } from '../../base/platform/index.ts';
 import {
   type ApiContext,
   HttpRouter,
@@ -353,6 +353,6 @@ export class Server {
     serveClients(config, log, api, clientListeners, { consoleUrl, tracing, profiling }, fatal);
     closing.add(() => log.log('info', 'closing etcd server', closingFields(config, folders)));
     noteServing(config, member.options.memberId, log);
-    log.log('info', 'ready to serve client requests', {});
+    log.log('info', Reworded.READY, {});
   }
 }

@@ -1,6 +1,6 @@
 /** Follows the file that holds the desired number of members. */
 
-import type { LogSink } from '../../base/platform/index.ts';
+import { type LogSink, Notable } from '../../base/platform/index.ts';
 import { type AutopilotConfig, readSizeFile } from '../config/autopilot.ts';
 import { systemClock } from '../node/clock.ts';
 
@@ -23,7 +23,7 @@ export function followSize(
     try {
       const read = readSizeFile(sizeFile, sizeMax());
       if (read !== current)
-        log.log('info', 'the wanted cluster size has changed', { from: current, to: read });
+        log.log('info', Notable.SIZE_CHANGED, { from: current, to: read });
       [current, problem] = [read, ''];
     } catch (error) {
       const { message } = error as Error;

@@ -1,8 +1,9 @@
 /** Periodically logs that the member is not ready. A start waits for a quorum, however long that takes. */
 
-import { durationText, type LogSink, type Timer } from '../../base/platform/index.ts';
+import { durationText, type LogSink, type Timer, Reworded } from '../../base/platform/index.ts';
 import type { Closing } from '../lifecycle/index.ts';
 import { type Member, OLD_PROTOCOL_REMEDY } from '../server/index.ts';
+import { Reason } from '../../rpc/wire/index.ts';
 
 const WAITS_FOR_SWITCH =
   'the log has the format of Quoin 0.1, so this member serves only after the cluster has switched to the current one';
@@ -26,11 +27,11 @@ export async function startPatiently(
   const watch = (): void => {
     if (!member.machine.protocol.usesEtcdFormat) log.log('warn', WAITS_FOR_SWITCH, { detail: SWITCH_DETAIL });
     timer = member.clock.setTimer(member.requestTimeoutMs, () => {
-      log.log('warn', 'failed to publish local member to cluster through raft', {
+      log.log('warn', Reworded.NOT_PUBLISHED, {
         'local-member-id': member.options.memberId,
         'publish-timeout': durationText(member.requestTimeoutMs),
         leader: member.leader,
-        error: member.hasLeader ? 'etcdserver: request timed out' : 'etcdserver: no leader',
+        error: (member.hasLeader ? Reason.TIMEOUT : Reason.NO_LEADER).message,
       });
       watch();
     });

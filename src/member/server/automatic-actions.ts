@@ -1,5 +1,5 @@
 /** The record of what a member has done without being asked: a log line, a count, and the most recent actions. */
-import type { Clock, LogSink } from '../../base/platform/index.ts';
+import { type Clock, type LogSink, Reworded } from '../../base/platform/index.ts';
 import { RECENT_ACTIONS_MAX } from './limits.ts';
 
 export interface AutomaticAction {
@@ -39,7 +39,7 @@ export class AutomaticActions {
 
   record(action: string, reason: string): void {
     const wallTime = this.#clock.wallTime();
-    this.#sink.log('warn', 'automatic action', { action, reason });
+    this.#sink.log('warn', Reworded.AUTOMATIC_ACTION, { action, reason });
     this.#totals.set(action, { count: (this.#totals.get(action)?.count ?? 0) + 1, lastWallTime: wallTime });
     this.#recent.push({ action, reason, wallTime });
     if (this.#recent.length > RECENT_ACTIONS_MAX) this.#recent.shift();

@@ -1,4 +1,4 @@
-import type { LogSink } from '../../base/platform/index.ts';
+import { type LogSink, Reworded } from '../../base/platform/index.ts';
 
 /**
  * SIGTERM and SIGINT shut the server down gracefully; then the signal is raised again, so that the parent
@@ -11,7 +11,7 @@ export function onShutdownSignal(log: LogSink, shutDown: () => Promise<void>): v
     process.on(signal, () => {
       if (stopping) return;
       stopping = true;
-      log.log('info', 'received signal; shutting down', {
+      log.log('info', Reworded.SHUTTING_DOWN, {
         signal: signal === 'SIGTERM' ? 'terminated' : 'interrupt',
       });
       shutDown().then(

@@ -1,6 +1,6 @@
 /** The log for a person at a terminal: short lines, with errors and remedies on lines of their own. */
 import { isatty } from 'node:tty';
-import type { LogLevel, LogSink } from '../../base/platform/index.ts';
+import { type LogLevel, type LogSink, Reworded } from '../../base/platform/index.ts';
 import { printable } from '../../base/stdx/index.ts';
 import { JsonLog, LINES_DROPPED, LOG_QUEUE_BYTES_MAX, type LogOptions } from '../../host/node/json-log.ts';
 import { openStandardStream } from '../../host/node/log-destination.ts';
@@ -22,7 +22,6 @@ const PROSE = ['error', 'reason', 'because', 'remedy', 'stacktrace'];
 const ADVICE = /(?<=\.) (?=To (?:repair it|use this data anyway), )/;
 /** As wide as the time. */
 const INDENT = ' '.repeat(9);
-const CONSOLE_LINK = 'open the console with this link';
 
 /** An identical warning is shown again only after this time. */
 const REPEAT_MS = 30_000;
@@ -56,7 +55,7 @@ export class TerminalLog implements LogSink {
   }
 
   log(level: LogLevel, message: string, fields: Fields = {}): void {
-    if (message === CONSOLE_LINK) this.#consoleLink = String(fields['link']);
+    if (message === Reworded.CONSOLE_LINK) this.#consoleLink = String(fields['link']);
     const line = this.#options.isComplete ? { message, fields } : this.#brief(level, { message, fields });
     if (line === undefined) return;
     const [head, ...details] = linesOf(line).map(printable);
@@ -72,11 +71,11 @@ export class TerminalLog implements LogSink {
   }
 
   #brief(level: LogLevel, line: Line): Line | undefined {
-    if (line.message === CONSOLE_LINK && this.#hasStarted)
+    if (line.message === Reworded.CONSOLE_LINK && this.#hasStarted)
       return { message: `Console: ${this.#consoleLink}`, fields: {} };
     const brief = briefLine(level !== 'info' && level !== 'debug', line, this.#hasStarted);
     // The console explains why a member waits, so its link cannot wait for the start lines.
-    if (brief?.message !== 'waiting for the cluster' || this.#consoleLink === undefined) return brief;
+    if (brief === undefined || line.message !== Reworded.NOT_PUBLISHED || this.#consoleLink === undefined) return brief;
     return { ...brief, fields: { ...brief.fields, remedy: `open the console at ${this.#consoleLink}` } };
   }
 

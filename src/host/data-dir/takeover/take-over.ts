@@ -1,7 +1,7 @@
 /** `--data-dir` may hold an etcd member: Quoin converts its files and continues as that member. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { bytesText, durationText, type LogSink, type Progress } from '../../../base/platform/index.ts';
+import { bytesText, durationText, type LogSink, type Progress, Notable } from '../../../base/platform/index.ts';
 import type { Member } from '../../../store/membership/index.ts';
 import { DataDirError } from '../../../store/storage/index.ts';
 import { DataDirLock } from '../../node/fs/data-dir-lock.ts';
@@ -61,7 +61,7 @@ export async function takeOverEtcdData(
 /** Finishes a switch that was decided, and discards one that was not. The caller holds the lock. */
 export function settleSwitch(layout: Layout, log: LogSink): void {
   if (contentsOf(layout) === 'switching') {
-    log.log('info', 'finishing an interrupted switch between etcd and Quoin', { path: layout.memberDir });
+    log.log('info', Notable.FINISHING_SWITCH, { path: layout.memberDir });
   }
   settleOldTakeover(layout);
   finishSwitch(layout);
@@ -74,7 +74,7 @@ async function takeOver(layout: Layout, log: LogSink, options: TakeoverOptions):
   let unlock = (): void => {};
   try {
     unlock = lockEtcdLog(layout);
-    log.log('info', 'taking over the data directory of etcd', { path: layout.memberDir });
+    log.log('info', Notable.TAKING_OVER, { path: layout.memberDir });
     fields = await stageAndDecide(layout, log, options);
   } catch (error) {
     finishSwitch(layout);
@@ -87,7 +87,7 @@ async function takeOver(layout: Layout, log: LogSink, options: TakeoverOptions):
   }
   finishSwitch(layout);
   const took = durationText(performance.now() - began);
-  log.log('info', 'took over the data directory of etcd', { ...fields, took });
+  log.log('info', Notable.TOOK_OVER, { ...fields, took });
 }
 
 /** Resolves with the fields for the log line. */

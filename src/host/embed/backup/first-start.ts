@@ -5,7 +5,7 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type HttpClient, type LogSink, timeText } from '../../../base/platform/index.ts';
+import { type HttpClient, type LogSink, timeText, Notable } from '../../../base/platform/index.ts';
 import { must } from '../../../base/stdx/index.ts';
 import {
   type Archive,
@@ -196,7 +196,7 @@ class ArchiveSource implements Source {
     const { log, storage, closing } = this.#parts;
     const { summary, origin } = must(this.#found, 'a founder has read the archive');
     const workspace = new NodeWorkspace(restoreFolder(storage.folders));
-    log.log('info', 'restoring from the archive', {
+    log.log('info', Notable.RESTORING, {
       url: this.#archive.store.url,
       timeline: origin.timeline,
       revision: origin.revision,
@@ -212,7 +212,7 @@ class ArchiveSource implements Source {
       if (closing.hasBegun) throw new BackupError('the member is stopping');
       if (systemClock.now() - loggedAt < PROGRESS_INTERVAL_MS) return;
       loggedAt = systemClock.now();
-      log.log('info', 'still restoring from the archive', { step, percent: Math.floor(100 * share) });
+      log.log('info', Notable.STILL_RESTORING, { step, percent: Math.floor(100 * share) });
     };
     const parts = { archive: this.#archive, workspace, onProgress, warn: this.#warn };
     const replica = await replayTo(parts, summary, { kind: 'index', index: origin.index });
@@ -220,7 +220,7 @@ class ArchiveSource implements Source {
     await replica.backend.close();
     await this.#parts.config.setup?.checkFormerMembers([...replica.peerUrls.values()].flat());
     await installState(storage.folders, join(workspace.path, replica.name, 'db'), origin, start);
-    log.log('info', 'restored from the archive', {
+    log.log('info', Notable.RESTORED, {
       restored: pointText(replica.point),
       'new-revision': origin.newRevision,
     });

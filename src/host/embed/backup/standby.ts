@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type LogSink, timeText } from '../../../base/platform/index.ts';
+import { type LogSink, timeText, Notable } from '../../../base/platform/index.ts';
 import type { Origin } from '../../../member/backup/index.ts';
 import {
   type Archive,
@@ -96,7 +96,7 @@ export async function runStandby(parts: StandbyParts): Promise<void> {
   const { origin } = note;
   await installState(folders, join(path, note.name, 'db'), origin, await foundingFrom(config, origin, log));
   rmSync(path, { recursive: true, force: true });
-  log.log('info', 'promoted the standby', {
+  log.log('info', Notable.STANDBY_PROMOTED, {
     revision: origin.revision,
     time: timeText(note.time),
     'new-revision': origin.newRevision,
@@ -153,7 +153,7 @@ class Standby {
     try {
       await server.open(storage);
       server.serve(resumed);
-      log.log('info', 'ready to serve serializable reads as a standby', { url: this.#archive.store.url });
+      log.log('info', Notable.STANDBY_READY, { url: this.#archive.store.url });
       onServing();
       await this.#follow(follower, server);
       if (follower.current === undefined || follower.isBroken) return undefined;
@@ -253,7 +253,7 @@ class Standby {
     const { log, closing } = this.#parts;
     try {
       await follower.poll(isThorough);
-      if (this.#error !== undefined) log.log('info', 'the standby follows the archive again');
+      if (this.#error !== undefined) log.log('info', Notable.STANDBY_FOLLOWS);
       this.#error = undefined;
     } catch (error) {
       const { message } = error as Error;

@@ -2,7 +2,7 @@
 
 import type { Source } from '../../../admin/console/index.ts';
 import { Console, consoleHandler } from '../../../admin/console/index.ts';
-import type { LogSink } from '../../../base/platform/index.ts';
+import { type LogSink, Reworded } from '../../../base/platform/index.ts';
 import { type ApiContext, LocalCalls } from '../../../member/api/index.ts';
 import type { Closing } from '../../../member/lifecycle/index.ts';
 import type { ServiceTable } from '../../../rpc/transport/index.ts';
@@ -119,6 +119,6 @@ export class MemberConsole {
   }
 
   #logLink(): void {
-    this.#log.log('info', 'open the console with this link', { link: this.link });
+    this.#log.log('info', Reworded.CONSOLE_LINK, { link: this.link });
   }
 }

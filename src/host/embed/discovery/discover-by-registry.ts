@@ -4,7 +4,7 @@
  * by creation, so all members get the same list.
  */
 
-import type { LogSink } from '../../../base/platform/index.ts';
+import { type LogSink, Notable } from '../../../base/platform/index.ts';
 import { computeMemberId, type Sha1 } from '../../../store/membership/index.ts';
 import { DiscoveryError } from './discover-cluster.ts';
 
@@ -74,7 +74,7 @@ export async function discoverByRegistry(
     const first = (await members()).slice(0, size);
     if (first.length < size) {
       if (first.length !== logged) {
-        log.log('info', 'waiting for peers from discovery service', {
+        log.log('info', Notable.WAITING_FOR_DISCOVERY, {
           'cluster-size': size,
           'found-peers': first.length,
         });

@@ -5,7 +5,7 @@
  */
 import { type BigIntStats, readFileSync, statSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
-import type { LogSink } from '../../../base/platform/index.ts';
+import { type LogSink, Notable } from '../../../base/platform/index.ts';
 import { threadPool } from '../thread-pool.ts';
 import { fileErrorText } from './go-errors.ts';
 import { pemBytes } from './pem.ts';
@@ -67,7 +67,7 @@ export class WatchedFiles<T> {
       return false;
     }
     this.#isUnread = false;
-    this.#log.log('info', 'reloaded TLS files', { paths });
+    this.#log.log('info', Notable.RELOADED_TLS, { paths });
     return true;
   }
 }

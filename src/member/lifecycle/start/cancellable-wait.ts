@@ -1,5 +1,5 @@
 /** Waiting that ends at once when the server closes, and that explains itself in the log. */
-import type { Clock, LogSink } from '../../../base/platform/index.ts';
+import { type Clock, type LogSink, Notable } from '../../../base/platform/index.ts';
 import { WAIT_LOG_MS, WAIT_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN, WAIT_PAUSE_SHARE } from '../limits.ts';
 
 /** The server was closed while it was waiting. */
@@ -66,7 +66,7 @@ export class CancellableWait {
     if (isNew) [this.#reason, this.#reasonSince] = [reason, now];
     if (isNew || now - this.#loggedAt >= WAIT_LOG_MS) {
       this.#loggedAt = now;
-      this.#sink.log(isNew ? 'info' : 'warn', 'this member has no data and is waiting for its peers', {
+      this.#sink.log(isNew ? 'info' : 'warn', Notable.WAITING_FOR_PEERS, {
         reason,
       });
     }

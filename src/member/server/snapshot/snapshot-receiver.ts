@@ -5,7 +5,7 @@
  * backend and installs it.
  */
 
-import { type Clock, durationText, type LogSink } from '../../../base/platform/index.ts';
+import { type Clock, durationText, type LogSink, Notable } from '../../../base/platform/index.ts';
 import { assert } from '../../../base/stdx/index.ts';
 import type { Snapshot, SnapshotMessage } from '../../../raft/index.ts';
 import type { ReplaceableBackend, StoreBuilder } from '../../../store/mvcc/index.ts';
@@ -85,7 +85,7 @@ export class SnapshotReceiver {
       'incoming-snapshot-index': snapshot.index,
       'incoming-snapshot-term': snapshot.term,
     };
-    sink.log('info', 'receiving database snapshot', fields);
+    sink.log('info', Notable.RECEIVING_SNAPSHOT, fields);
     const { promise, resolve: ended } = Promise.withResolvers<void>();
     this.#ending = promise;
     const intake = snapshots.sink({
@@ -172,7 +172,7 @@ export class SnapshotReceiver {
     this.installedCount++;
     const { index, term } = state.snapshot;
     const revision = machine.store.revision;
-    sink.log('info', 'applied snapshot', {
+    sink.log('info', Notable.APPLIED_SNAPSHOT, {
       'snapshot-index': index,
       'consistent-index': machine.contentIndex,
       term,
