@@ -1,8 +1,9 @@
 /** Notes on the configuration at start: flags without effect, and settings that are allowed but not wise. */
+
+import { Reworded } from '../../base/platform/index.ts';
 import type { Endpoints } from './endpoints.ts';
 import { SERVER_FLAGS } from './flags/server-flags.ts';
 import type { ConfigNote, ResolvedFlags } from './resolved-flags.ts';
-import { Reworded } from '../../base/platform/index.ts';
 
 /** etcd's advice: requests are whole in memory, on every member. */
 const REQUEST_BYTES_RECOMMENDED = 10 * 1024 * 1024;

@@ -8,6 +8,7 @@
 import { readFileSync } from 'node:fs';
 import { FlagError, type ParsedFlags, parseFlags } from '../../base/flags/go-flags.ts';
 import { flagSuggestion, similarNames } from '../../base/flags/suggestions.ts';
+import type { LogSink } from '../../base/platform/index.ts';
 import { fileText, must, NOT_TEXT } from '../../base/stdx/index.ts';
 import type { RateLimits } from '../../member/api/index.ts';
 import {
@@ -132,6 +133,8 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly setup?: {
     checkFormerMembers(peerUrls: readonly string[]): Promise<void>;
     noteToken(token: string): Promise<void>;
+    /** Gets the lines of the restore, apart from the server's others. */
+    readonly restoreLog: LogSink;
   };
   /** Undefined if the autopilot is off. */
   readonly autopilot: AutopilotConfig | undefined;
@@ -400,14 +403,13 @@ function withListFile(
 }
 
 /** A name is wrong in a URL to listen on, and right in the same URL to advertise, so `listen-` keys come first. */
-function keyWithUrl({ message }: UrlError, file: ConfigFile | undefined): string {
-  const words = message.split(/[\s()]/).filter(Boolean);
+function keyWithUrl({ url }: UrlError, file: ConfigFile | undefined): string {
   const keys = [...(file?.values ?? [])]
     .filter(([key]) => /-urls$|^initial-cluster$/.test(key))
     .filter(([, value]) =>
       String(value)
         .split(/[,=]/)
-        .some((url) => url.trim() === words.at(-1)),
+        .some((each) => url !== '' && each.trim() === url),
     )
     .map(([key]) => key);
   return keys.find((key) => key.startsWith('listen-')) ?? keys[0] ?? '';

@@ -14,6 +14,12 @@ export interface MemberUrl {
 
 export class UrlError extends Error {
   override readonly name = 'UrlError';
+  readonly url: string;
+
+  constructor(message: string, url: string) {
+    super(message);
+    this.url = url;
+  }
 }
 
 const IPV4 = /^(?:\d{1,3}\.){3}\d{1,3}$/;
@@ -27,7 +33,7 @@ export function parseMemberUrl(text: string): MemberUrl {
     match === null ||
     (scheme !== 'http' && scheme !== 'https' && scheme !== 'unix' && scheme !== 'unixs')
   ) {
-    throw new UrlError(`URL scheme must be http, https, unix, or unixs: ${trimmed}`);
+    throw new UrlError(`URL scheme must be http, https, unix, or unixs: ${trimmed}`, trimmed);
   }
   const authority = match[2]!;
   const rest = match[3]!;
@@ -35,8 +41,9 @@ export function parseMemberUrl(text: string): MemberUrl {
     return { text: trimmed, scheme, host: '', port: 0, path: authority + rest };
   }
   const hostPort = /^(\[[^\]]*\]|[^:]*):(\d+)$/.exec(authority);
-  if (hostPort === null) throw new UrlError(`URL address does not have the form "host:port": ${trimmed}`);
-  if (rest !== '') throw new UrlError(`URL must not contain a path: ${trimmed}`);
+  if (hostPort === null)
+    throw new UrlError(`URL address does not have the form "host:port": ${trimmed}`, trimmed);
+  if (rest !== '') throw new UrlError(`URL must not contain a path: ${trimmed}`, trimmed);
   // In a URL the zone of an address comes after `%25` (RFC 6874).
   const host = canonicalAddress(hostPort[1]!.replace(/^\[|\]$/g, '').replace('%25', '%'));
   return { text: `${scheme}://${authority}`, scheme, host, port: Number(hostPort[2]), path: '' };
@@ -70,7 +77,7 @@ export function checkBindable(urls: readonly MemberUrl[]): void {
   for (const url of urls) {
     if (url.scheme === 'unix' || url.scheme === 'unixs' || url.host === 'localhost') continue;
     if (!IPV4.test(url.host) && !url.host.includes(':')) {
-      throw new UrlError(`expected IP in URL for binding (${url.text})`);
+      throw new UrlError(`expected IP in URL for binding (${url.text})`, url.text);
     }
   }
 }
@@ -79,7 +86,7 @@ export function checkBindable(urls: readonly MemberUrl[]): void {
 export function checkAdvertised(urls: readonly MemberUrl[]): void {
   for (const url of urls) {
     if ((url.scheme === 'http' || url.scheme === 'https') && url.host === '') {
-      throw new UrlError(`unexpected empty host (${url.text})`);
+      throw new UrlError(`unexpected empty host (${url.text})`, url.text);
     }
   }
 }

@@ -32,7 +32,7 @@ export { choose, hasHadTime, isRecent, named, originText, type Target } from './
 export { type Followed, Follower } from './read/follower.ts';
 export { comesAfter, currentOf, isForked, relativesOf, replaces } from './read/forks.ts';
 export { type ArchivedChange, archivedHistory, keysOf } from './read/key-history.ts';
-export { chooseOrigin, type Origin, readOwnArchive, tokenFor } from './read/origin.ts';
+export { chooseOrigin, type Origin, readOwnArchive, START_WITH, tokenFor } from './read/origin.ts';
 export { locate, type ReplayParts, replayTo } from './read/replay.ts';
 export { Replica } from './read/replica.ts';
 export { sizeOf } from './read/size.ts';

@@ -24,9 +24,10 @@ export function briefLine(isWarning: boolean, line: Line, hasStarted: boolean): 
   // Every first start of a single member has this warning, and the start lines show the name.
   if (message === Reworded.DEFAULT_NAME) return undefined;
   if (message === Reworded.NOT_PUBLISHED) {
-    const reason = fields['error'] === Reason.NO_LEADER.message
-      ? 'There is no leader. A majority of the members must be running and able to reach each other.'
-      : 'There is a leader, but this member has not caught up with it yet.';
+    const reason =
+      fields['error'] === Reason.NO_LEADER.message
+        ? 'There is no leader. A majority of the members must be running and able to reach each other.'
+        : 'There is a leader, but this member has not caught up with it yet.';
     return { message: 'waiting for the cluster', fields: { reason } };
   }
   if (message === Reworded.AUTOMATIC_ACTION) {

@@ -75,7 +75,8 @@ export class TerminalLog implements LogSink {
       return { message: `Console: ${this.#consoleLink}`, fields: {} };
     const brief = briefLine(level !== 'info' && level !== 'debug', line, this.#hasStarted);
     // The console explains why a member waits, so its link cannot wait for the start lines.
-    if (brief === undefined || line.message !== Reworded.NOT_PUBLISHED || this.#consoleLink === undefined) return brief;
+    if (brief === undefined || line.message !== Reworded.NOT_PUBLISHED || this.#consoleLink === undefined)
+      return brief;
     return { ...brief, fields: { ...brief.fields, remedy: `open the console at ${this.#consoleLink}` } };
   }
 
@@ -103,7 +104,7 @@ export class TerminalLog implements LogSink {
 }
 
 /** Returns the message with its short fields, and then the sentences. */
-function linesOf({ message, fields }: Line): string[] {
+export function linesOf({ message, fields }: Line): string[] {
   // Some sizes are logged twice, as `NAME-bytes` and rounded as `NAME`.
   const isRepeated = (name: string): boolean =>
     name.endsWith('-bytes') && name.replace(/-bytes$/, '') in fields;

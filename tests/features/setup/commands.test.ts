@@ -122,6 +122,22 @@ test('a snapshot that is older than a restore gets a revision above that of the 
   assert.equal(await revisionOf(d), 3_000_000_002);
 });
 
+test('a restore prints each warning with its details and its remedy, and no other line of the server', async (t) => {
+  const [a, b] = (await SetupHost.prepare(t, 'ab')) as Four;
+  await a.init();
+  await a.ctl('put', 'key', 'value');
+  const snapshot = join(a.folder, 'snapshot.db');
+  await a.ctl('snapshot', 'save', snapshot);
+  await a.kill();
+  const words = b.words('init', `--restore-from=${snapshot}`, '--restore-bump-revision=0');
+  const { code, stderr } = await run('quoin', words);
+  assert.equal(code, 0, stderr);
+  assert.match(
+    stderr.replaceAll('restoring the data...\n', ''),
+    /^warning: the revision goes back .* \(revision: 2\)\. What to do: .*--restore-bump-revision=1000000000\n$/,
+  );
+});
+
 test("a restore uses the backup's key of the settings, and never the old log in their wal-dir", async (t) => {
   const [a] = (await SetupHost.prepare(t, 'a')) as [SetupHost];
   const [archive, walDir, key] = [tempDir('archive'), join(a.folder, 'wal'), join(a.folder, 'key')];

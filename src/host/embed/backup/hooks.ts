@@ -61,7 +61,7 @@ export async function backupOf(
 
 /** Returns the ports for opening the member. An initial member without data restores it first, if it is told to. */
 export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts> {
-  const { restore, backup } = parts.config;
+  const { restore, backup, setup } = parts.config;
   const { folders } = parts.storage;
   const isTold = restore !== undefined && !restore.isStandby && !folders.hasWal;
   const portsWith = (archive: Parameters<Opening['startPorts']>[1]): OpeningPorts => ({
@@ -72,7 +72,8 @@ export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts
     }),
   });
   if (isTold && !(await hasLostLog(parts.storage))) {
-    return (await import('./first-start.ts')).startFromArchive(parts, restore, (findToken) =>
+    const log = setup?.restoreLog ?? parts.log;
+    return (await import('./first-start.ts')).startFromArchive({ ...parts, log }, restore, (findToken) =>
       portsWith({ findToken }),
     );
   }

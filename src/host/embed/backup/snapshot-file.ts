@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import type { LogSink } from '../../../base/platform/index.ts';
-import { BackupError, pointText, readOwnArchive } from '../../../member/backup/index.ts';
+import { BackupError, pointText, readOwnArchive, START_WITH } from '../../../member/backup/index.ts';
 import type { FirstStart } from '../../../member/lifecycle/index.ts';
 import { BoltFile } from '../../../store/bolt/index.ts';
 import { readCluster } from '../../../store/formats/index.ts';
@@ -32,7 +32,7 @@ export async function checkSnapshotFile(path: string, { restore, backup }: Serve
   if (own !== undefined) {
     throw new BackupError(
       `nothing is restored, because --backup-url may be newer than ${path}: timeline ${own.id} ends at ${pointText(own.last)}. ` +
-        `To restore that backup, start the members with --restore-from=${backup?.url}. To restore the snapshot, use a new --backup-url`,
+        `To restore that backup, ${START_WITH} --restore-from=${backup?.url}. To restore the snapshot, use a new --backup-url`,
     );
   }
   const source = new FileBoltSource(path);

@@ -7,6 +7,9 @@ import { currentOf } from './forks.ts';
 import { locate } from './replay.ts';
 import { pointText, restoredRevision, type Summary, summarize, summarizeAll } from './summary.ts';
 
+/** Introduces a flag in the advice of a refused restore. A command that restores puts its own words in its place. */
+export const START_WITH = 'start the members with';
+
 /** Where in an archive a new cluster begins. */
 export interface Origin {
   readonly timeline: string;
@@ -90,7 +93,7 @@ function refuseOlderState(
   if (newer !== undefined) {
     throw new BackupError(
       `nothing is restored, because --backup-url has a newer backup than --restore-from: timeline ${newer.id} ends at ${pointText(newer.last)}. ` +
-        `To restore the newer backup, start the members with --restore-from=${url}. To restore the older state, use a new --backup-url`,
+        `To restore the newer backup, ${START_WITH} --restore-from=${url}. To restore the older state, use a new --backup-url`,
     );
   }
   const isUsed = ({ timeline: { parent }, last }: Summary): boolean => {

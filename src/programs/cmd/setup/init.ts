@@ -17,17 +17,18 @@ import { layoutOf } from '../../../host/data-dir/takeover/layout.ts';
 import { Server } from '../../../host/embed/server.ts';
 import { SYSTEM } from '../../../host/embed/supervision.ts';
 import type { Location } from '../../../host/node/backup/location.ts';
-import { REVISION_STEP } from '../../../member/backup/index.ts';
+import { REVISION_STEP, START_WITH } from '../../../member/backup/index.ts';
 import { isRunning } from '../../../member/lifecycle/index.ts';
 import { computeMemberId } from '../../../store/membership/index.ts';
 import { targetOf } from '../../tool/archive-flags.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import { StepProgress } from '../../tool/step-progress.ts';
+import { linesOf } from '../../tool/terminal-log.ts';
 import { readIntactLog } from '../../utl/data-dir/stopped-member.ts';
 import { refuseForeignAddress, refuseUsedPorts } from './addresses.ts';
 import { bumpAboveBackup, locationOf, refuseGrowingArchive, tryBackup } from './bucket.ts';
 import { descendsFrom, Host, hasOrigin } from './host.ts';
-import { FOREIGN_CERTIFICATE, Peers } from './peers.ts';
+import { Peers } from './peers.ts';
 import { startMember } from './start.ts';
 
 const RESTORE_FLAGS = [
@@ -101,8 +102,8 @@ async function refuseLeader(old: ClusterFile, host: Host, urls: readonly string[
   const peers = await Peers.open(old, host);
   const view = await peers.poller.current([...(await peers.explore(urls)).values()].filter(isRunning));
   // The address may belong to another cluster by now, which must not prevent a restore.
-  for (const [url, problem] of peers.problems) {
-    if (problem === FOREIGN_CERTIFICATE)
+  for (const [url, { kind }] of peers.problems) {
+    if (kind === 'untrusted')
       console.error(
         `warning: something runs at ${url} with another certificate. If it is an old member, stop it before clients use the new cluster`,
       );
@@ -113,17 +114,13 @@ async function refuseLeader(old: ClusterFile, host: Host, urls: readonly string[
   );
 }
 
-/** Shows the server's progress and warnings, and none of its other lines. */
-function sinkOf(progress: StepProgress): LogSink {
+/** Shows the progress of a restore, and all its warnings. */
+function restoreLog(progress: StepProgress): LogSink {
   return {
     log(level, message, fields = {}) {
-      if (/restoring from/.test(message))
-        progress.show(
-          'restoring the data',
-          'percent' in fields ? Number(fields['percent']) / 100 : undefined,
-        );
-      else if (level === 'warn' && /restore|revision|backup|archive|timeline/.test(message))
-        progress.warn(message);
+      const share = 'percent' in fields ? Number(fields['percent']) / 100 : undefined;
+      if (level === 'info') progress.show('restoring the data', share);
+      else if (level !== 'debug') progress.warn(linesOf({ message, fields }).join('. '));
     },
   };
 }
@@ -152,17 +149,19 @@ async function createData(
       autopilot: undefined,
       backup: restore && config.backup,
       restore,
-      setup: { checkFormerMembers, noteToken: (token) => host.noteRestoredToken(token) },
+      setup: {
+        checkFormerMembers,
+        noteToken: (token) => host.noteRestoredToken(token),
+        restoreLog: restoreLog(progress),
+      },
     },
-    log: sinkOf(progress),
+    log: { log() {} },
   });
   try {
     await server.start();
   } catch (error) {
     host.clearUnfinishedRestore();
-    throw new CommandError(
-      (error as Error).message.replaceAll(/start the members with/g, 'repeat this command with'),
-    );
+    throw new CommandError((error as Error).message.replaceAll(START_WITH, 'repeat this command with'));
   } finally {
     progress.clear();
     await server.close();

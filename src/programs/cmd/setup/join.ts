@@ -44,7 +44,7 @@ async function findCluster(peers: Peers, urls: readonly string[], { token }: Clu
     const cause = (url: string): string =>
       responses.has(url)
         ? 'its member does not run yet'
-        : (peers.problems.get(url) ?? 'it does not respond, as behind a firewall');
+        : (peers.problems.get(url)?.text ?? 'it does not respond, as behind a firewall');
     throw new CommandError(
       `no member can be reached:\n${urls.map((url) => `  ${url}: ${cause(url)}`).join('\n')}\nStart the member and open that port, or name another member with --endpoints`,
     );

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { createServer, get } from 'node:https';
 import { text } from 'node:stream/consumers';
-import type { HttpClient } from '../../../base/platform/index.ts';
+import { type Failure, type HttpClient, otherFailure } from '../../../base/platform/index.ts';
 import { type ClusterFile, type IssuedTls, issueTls } from '../../../host/cluster-file/index.ts';
 import { systemClock } from '../../../host/node/clock.ts';
 import {
@@ -18,7 +18,7 @@ import type { Host } from './host.ts';
 export class Peers implements HttpClient {
   readonly poller = new PeerPoller(this, new CancellableWait(systemClock, { log() {} }));
   /** Why each URL has last failed. */
-  readonly problems = new Map<string, string>();
+  readonly problems = new Map<string, Failure>();
   readonly #tls: IssuedTls;
 
   static async open(file: ClusterFile, host: Host): Promise<Peers> {
@@ -88,11 +88,13 @@ export class Peers implements HttpClient {
 
 const SLOW_MS = 2000;
 
-export const FOREIGN_CERTIFICATE =
+const FOREIGN_CERTIFICATE =
   'its certificate is of another cluster, so the cluster file or the address is wrong, unless the members have their own peer-cert-file';
 
-function causeOf({ code = '', message }: NodeJS.ErrnoException): string {
-  if (code === 'ECONNREFUSED') return 'nothing listens on that port';
-  if (/CERT|UNABLE_TO_/.test(code)) return FOREIGN_CERTIFICATE;
-  return code === 'EPROTO' ? 'it does not use TLS, so it is no member of such a cluster' : message;
+function causeOf({ code = '', message }: NodeJS.ErrnoException): Failure {
+  if (code === 'ECONNREFUSED') return { kind: 'refused', text: 'nothing listens on that port' };
+  if (/CERT|UNABLE_TO_/.test(code)) return { kind: 'untrusted', text: FOREIGN_CERTIFICATE };
+  return otherFailure(
+    code === 'EPROTO' ? 'it does not use TLS, so it is no member of such a cluster' : message,
+  );
 }
