@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
+import { constants } from 'node:os';
 import { test } from 'node:test';
 import { toBackendError } from '../lmdb/errors.ts';
 import { diskSpaceOf } from './disk-space.ts';
@@ -25,10 +26,10 @@ test('blocks are counted in frsize, or in bsize if that is 0', () => {
 });
 
 test('a file system without a size is not full, but an exceeded quota is', () => {
-  const codeOf = (message: string): unknown =>
+  const codeOf = (code: number): unknown =>
     on({ type: 1, bsize: 4096, blocks: 0, bavail: 0 }, () =>
-      Reflect.get(toBackendError(new Error(message), 'db'), 'code'),
+      Reflect.get(toBackendError(Object.assign(new Error('failed'), { code }), 'db'), 'code'),
     );
-  assert.equal(codeOf('Input/output error'), undefined);
-  for (const text of ['Disk quota exceeded', 'Quota exceeded']) assert.equal(codeOf(text), 'ENOSPC');
+  assert.equal(codeOf(constants.errno.EIO), undefined);
+  assert.equal(codeOf(constants.errno.EDQUOT), 'ENOSPC');
 });
