@@ -5,7 +5,7 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type HttpClient, type LogSink, timeText, Notable } from '../../../base/platform/index.ts';
+import { type HttpClient, type LogSink, Notable, timeText } from '../../../base/platform/index.ts';
 import { must } from '../../../base/stdx/index.ts';
 import {
   type Archive,

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type LogSink, timeText, Notable } from '../../../base/platform/index.ts';
+import { type LogSink, Notable, timeText } from '../../../base/platform/index.ts';
 import type { Origin } from '../../../member/backup/index.ts';
 import {
   type Archive,

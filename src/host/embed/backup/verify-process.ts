@@ -93,6 +93,7 @@ function run(
       try {
         resolve(JSON.parse(output) as Verified[]);
       } catch {
+        // V8 ends with SIGABRT after any fatal error, and names the cause only in its output.
         if (error?.signal === 'SIGKILL' || errors.includes('heap out of memory')) return resolve(undefined);
         const reason = /^Error: (.*)/m.exec(errors)?.[1] ?? `it ended with ${error?.signal ?? error?.code}`;
         reject(new BackupError(`cannot verify the backup: ${reason}`));

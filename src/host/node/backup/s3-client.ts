@@ -109,9 +109,9 @@ export class S3Client {
       // The sources make their own retries, which are enough unless credentials have been found before.
       if (error instanceof BackupError)
         return { kind: this.#hasResponded ? 'transient' : 'final', text: error.message, fault: error.fault };
-      if (error instanceof NetworkError)
-        return { kind: error.isFinal ? 'final' : 'transient', text: error.message };
-      throw error;
+      if (!(error instanceof NetworkError)) throw error;
+      const detail = /^E[A-Z_]+$/.exec(error.code ?? '')?.[0];
+      return { kind: error.isFinal ? 'final' : 'transient', detail, text: error.message };
     }
     const { response, error } = result;
     this.#observe(request, response);

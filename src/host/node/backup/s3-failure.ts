@@ -15,6 +15,8 @@ export type FailureKind =
 export interface Failure {
   readonly kind: FailureKind;
   readonly text: string;
+  /** The status and the code, or the system's code. */
+  readonly detail?: string | undefined;
   /** The bucket's region, if the server has named another. */
   readonly region?: string | undefined;
   /** Set if the kind does not tell what it means for a restore. */
@@ -63,18 +65,22 @@ export function failureOf(
 ): Failure {
   const code = /^[\w.]{1,64}$/.exec(error.code ?? '')?.[0] ?? '';
   const message = error.message ?? '';
-  const head = `HTTP ${status} ${code}`.trim();
+  const detail = `HTTP ${status} ${code}`.trim();
   const isFarOff = Math.abs(request.clockOffsetMs ?? 0) >= SKEW_MS;
   const blamesTime = status < 404 && !EXPIRED.test(code) && /\b(date|time|expired)\b/i.test(message);
   if (code === 'RequestTimeTooSkewed' || (isFarOff && blamesTime && !TRANSIENT.test(code))) {
-    return { kind: 'final', text: `${head}: ${skewText(request.clockOffsetMs)}; correct the clock` };
+    return {
+      kind: 'final',
+      detail,
+      text: `${detail}: ${skewText(request.clockOffsetMs)}; correct the clock`,
+    };
   }
   const { accessKeyId, secretAccessKey, sessionToken } = request.credentials;
   const ids = [...(error.ids ?? []), headers['x-amz-request-id']?.toString()];
   const shown = steadyText(message, [sessionToken, secretAccessKey, accessKeyId, request.key, ...ids]);
-  const text = shown === '' ? head : `${head}: ${shown}`;
+  const text = shown === '' ? detail : `${detail}: ${shown}`;
   if (request.isPathStyle && status < 500 && NEEDS_VIRTUAL_HOST.test(`${code} ${message}`)) {
-    return { kind: 'final', text: `${text} (add path-style=false to the URL)` };
+    return { kind: 'final', detail, text: `${text} (add path-style=false to the URL)` };
   }
   const named = headers['x-amz-bucket-region']?.toString() ?? error.region ?? '';
   if (
@@ -83,15 +89,19 @@ export function failureOf(
     named !== request.region &&
     (code === '' || MISDIRECTED.test(code))
   ) {
-    return { kind: 'misdirected', text: `${text} (the bucket is in the region ${named})`, region: named };
+    return {
+      kind: 'misdirected',
+      detail,
+      text: `${text} (the bucket is in the region ${named})`,
+      region: named,
+    };
   }
-  return { kind: kindOf(status, code, message), text };
+  return { kind: kindOf(status, code, message), detail, text };
 }
 
-/** What a failed read means for a restore. Of the text, it keeps only the status and the code. */
-export function faultOf({ kind, text, fault }: Failure): RestoreFault {
+/** What a failed read means for a restore. */
+export function faultOf({ kind, detail = '', fault }: Failure): RestoreFault {
   if (fault !== undefined) return fault;
-  const detail = /^HTTP \d+( [\w.]+)?|(?<=: )E[A-Z_]+$/.exec(text)?.[0] ?? '';
   if (kind === 'cold') return { cause: 'cold', detail };
   return { cause: kind === 'transient' ? 'unavailable' : 'denied', detail };
 }

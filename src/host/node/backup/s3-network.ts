@@ -81,10 +81,10 @@ export class S3Network {
       if (isRelayed && isProxysOwn(response)) throw proxyError(response.status);
       return response;
     } catch (error) {
-      const { code, message, isFinal } = error as NetworkError;
+      const { code: given, message, isFinal } = error as NetworkError;
       // Which of the two a broken connection gives is a matter of chance, and members log each new message.
-      const problem = code === 'EPIPE' ? 'ECONNRESET' : (code ?? message);
-      throw new NetworkError(`${origin}${route.note}: ${problem}`, code, isFinal);
+      const code = given === 'EPIPE' ? 'ECONNRESET' : given;
+      throw new NetworkError(`${origin}${route.note}: ${code ?? message}`, code, isFinal);
     }
   }
 

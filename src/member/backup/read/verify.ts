@@ -61,7 +61,8 @@ class Verifier {
   readonly #archive: Archive;
   readonly #summary: Summary;
   readonly #spans: Span[] = [];
-  readonly #damage = new Set<string>();
+  /** The key of a hole is the index before it, because the listing and the replay may find different ends. */
+  readonly #damage = new Map<string | number, string>();
   readonly #counts = { gaps: 0, bases: 0, entries: 0, hashes: 0 };
   #replica: Replica | undefined;
   #hasCold = false;
@@ -94,13 +95,13 @@ class Verifier {
     try {
       for (const [i, base] of bases.entries()) {
         const end = bases[i + 1]?.index ?? lastIndex;
-        const known = new Set(this.#damage);
+        const known = new Set(this.#damage.keys());
         this.#hashes = spread(hashes.filter(({ index }) => index >= base.index && index <= end));
         const own = segments.filter(({ index, firstIndex }) => index > base.index && firstIndex <= end);
         await this.#checkSpan(base, own, end, gaps);
         // Retention may have deleted this stretch in the meantime.
         if (this.#damage.size === known.size || (await archive.has(base.name))) continue;
-        for (const message of this.#damage) if (!known.has(message)) this.#damage.delete(message);
+        for (const key of this.#damage.keys()) if (!known.has(key)) this.#damage.delete(key);
       }
     } finally {
       await this.#replica?.remove();
@@ -108,7 +109,7 @@ class Verifier {
     const spans = this.#spans.map((span) => (span.last.index === last.index ? { ...span, last } : span));
     const needed = (spans.at(-1)?.last.index ?? 0) < last.index ? this.#cold?.message : undefined;
     const cold = this.#hasCold ? { cold: { needed } } : {};
-    return { timeline: id, spans, damage: [...this.#damage], ...this.#counts, ...cold };
+    return { timeline: id, spans, damage: [...this.#damage.values()], ...this.#counts, ...cold };
   }
 
   /** Checks the segments that the replay does not read. Merged ones depend on them in case of damage. */
@@ -147,7 +148,7 @@ class Verifier {
   }
 
   #note(error: ArchiveDamageError): void {
-    if (!(error instanceof ColdObjectError)) return void this.#damage.add(error.message);
+    if (!(error instanceof ColdObjectError)) return void this.#noteDamage(error.message);
     this.#hasCold = true;
     this.#cold ??= error;
   }
@@ -177,7 +178,7 @@ class Verifier {
         const conflict =
           segment.index > replica.point.index ? replica.conflictWith(segment, blocks) : undefined;
         if (conflict === undefined) await this.#advance(segment, blocks, end);
-        else this.#damage.add(conflict.message);
+        else this.#noteDamage(conflict.message);
       }
       onProgress?.(
         `verifying timeline ${timeline.id}`,
@@ -218,11 +219,16 @@ class Verifier {
     return shelved;
   }
 
+  #noteDamage(message: string): void {
+    this.#damage.set(message, message);
+  }
+
   #noteHole(afterIndex: number, index: number, gaps: readonly Gap[]): void {
-    const prefix = `${this.#summary.timeline.id}/log/ is missing the entries ${afterIndex + 1} to `;
     if (isInGap(afterIndex, gaps)) this.#counts.gaps++;
-    else if (![...this.#damage].some((message) => message.startsWith(prefix)))
-      this.#damage.add(prefix + index);
+    else if (!this.#damage.has(afterIndex)) {
+      const { id } = this.#summary.timeline;
+      this.#damage.set(afterIndex, `${id}/log/ is missing the entries ${afterIndex + 1} to ${index}`);
+    }
   }
 
   /** Applies the blocks up to the entry `end`, and compares the hashes on the way. */
@@ -250,7 +256,7 @@ class Verifier {
       this.#proven = replica.point;
       return;
     }
-    this.#damage.add(`${name} does not match the state at ${pointText(replica.point)}: ${difference}`);
+    this.#noteDamage(`${name} does not match the state at ${pointText(replica.point)}: ${difference}`);
     this.#setSpanEnd(this.#proven!);
     await this.#endSpan();
   }
