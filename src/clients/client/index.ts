@@ -38,7 +38,7 @@ export {
   refuseCredentials,
 } from './engine/endpoint.ts';
 export { Engine, type EngineOptions } from './engine/engine.ts';
-export { isMemberUnfit, nextStep } from './engine/fate.ts';
+export { isMemberUnfit, NEEDS_LOGIN, nextStep } from './engine/fate.ts';
 export type { Link } from './engine/link.ts';
 export type { User } from './engine/login.ts';
 export { syncEndpoints } from './engine/member-sync.ts';
@@ -99,7 +99,7 @@ export type { LeaseOptions } from './lease/leases.ts';
 export { Renewals, type Renewed } from './lease/renewals.ts';
 export { CALL_TIMEOUT_MS } from './limits.ts';
 export type { Namespace } from './namespace.ts';
-export { type ErrorReason, reasonOf } from './reasons.ts';
+export { cancelReasonOf, type ErrorReason, reasonOf } from './reasons.ts';
 export type { Barrier } from './recipes/barrier.ts';
 export type { Election, Leader, Leadership } from './recipes/election.ts';
 export { type GrpcModule, registerGrpcResolver } from './recipes/grpc-resolver.ts';

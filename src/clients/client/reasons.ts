@@ -59,3 +59,10 @@ export function reasonOf(code: number, message: string): ErrorReason {
       return 'OTHER';
   }
 }
+
+/** The reason for which a server cancels a watch may have the status in front of the message. */
+export const cancelTextOf = (cancelReason: string): string =>
+  cancelReason.replace(/^rpc error: code = \w+ desc = /, '');
+
+export const cancelReasonOf = (cancelReason: string): ErrorReason =>
+  reasonOf(Status.UNKNOWN, cancelTextOf(cancelReason));

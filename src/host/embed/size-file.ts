@@ -22,8 +22,7 @@ export function followSize(
     readAt = systemClock.now();
     try {
       const read = readSizeFile(sizeFile, sizeMax());
-      if (read !== current)
-        log.log('info', Notable.SIZE_CHANGED, { from: current, to: read });
+      if (read !== current) log.log('info', Notable.SIZE_CHANGED, { from: current, to: read });
       [current, problem] = [read, ''];
     } catch (error) {
       const { message } = error as Error;

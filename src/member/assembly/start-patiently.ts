@@ -1,9 +1,9 @@
 /** Periodically logs that the member is not ready. A start waits for a quorum, however long that takes. */
 
-import { durationText, type LogSink, type Timer, Reworded } from '../../base/platform/index.ts';
+import { durationText, type LogSink, Reworded, type Timer } from '../../base/platform/index.ts';
+import { Reason } from '../../rpc/wire/index.ts';
 import type { Closing } from '../lifecycle/index.ts';
 import { type Member, OLD_PROTOCOL_REMEDY } from '../server/index.ts';
-import { Reason } from '../../rpc/wire/index.ts';
 
 const WAITS_FOR_SWITCH =
   'the log has the format of Quoin 0.1, so this member serves only after the cluster has switched to the current one';

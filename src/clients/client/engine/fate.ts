@@ -12,7 +12,8 @@ const UNBEGUN: ReadonlySet<ErrorReason> = new Set<ErrorReason>([
   'DISK_STALLED',
 ]);
 
-const NEEDS_LOGIN: ReadonlySet<ErrorReason> = new Set<ErrorReason>([
+/** A new token may help. A client that connected before auth was enabled has none, and gets `USER_EMPTY`. */
+export const NEEDS_LOGIN: ReadonlySet<ErrorReason> = new Set<ErrorReason>([
   'INVALID_AUTH_TOKEN',
   'AUTH_OLD_REVISION',
   'USER_EMPTY',

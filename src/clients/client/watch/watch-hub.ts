@@ -14,22 +14,18 @@ import {
 } from '../../../rpc/wire/index.ts';
 import { onAbort } from '../abort.ts';
 import type { Engine } from '../engine/engine.ts';
+import { NEEDS_LOGIN } from '../engine/fate.ts';
 import type { StreamCall } from '../engine/stream-call.ts';
 import { backOffMs, retry } from '../engine/timers.ts';
 import { CompactedError, EtcdError, isTransient } from '../errors.ts';
-import { type ErrorReason, reasonOf } from '../reasons.ts';
+import { cancelReasonOf, cancelTextOf } from '../reasons.ts';
 import { KV_METHODS, WATCH } from '../rpc/methods.ts';
 import { callMethod } from '../rpc/rpc.ts';
 import { type HistoryChange, SeenHistory } from './seen-history.ts';
 
-/** A client that connected before auth was enabled has no token, and gets `USER_EMPTY`. */
-const NEEDS_LOGIN: readonly ErrorReason[] = ['INVALID_AUTH_TOKEN', 'AUTH_OLD_REVISION', 'USER_EMPTY'];
-
-const textOf = (cancelReason: string): string => cancelReason.replace(/^rpc error: code = \w+ desc = /, '');
-
 /** True if the server has cancelled a watch because of its stream's token, so that a stream with a new token may succeed. */
 export function needsLogin({ cancelReason }: WatchResponse): boolean {
-  return NEEDS_LOGIN.includes(reasonOf(Status.UNKNOWN, textOf(cancelReason)));
+  return NEEDS_LOGIN.has(cancelReasonOf(cancelReason));
 }
 
 export type WatchSpec = Pick<WatchCreateRequest, 'key' | 'rangeEnd'> &
@@ -310,12 +306,12 @@ export class WatchHub {
       if (watcher.hasStarted && !this.#hasToldListeners) this.#tellListeners();
       return;
     }
-    const text = textOf(response.cancelReason);
-    const reason = reasonOf(Status.UNKNOWN, text);
+    const text = cancelTextOf(response.cancelReason);
+    const reason = cancelReasonOf(text);
     const { login } = this.#engine;
     if (
       login.hasUser
-        ? NEEDS_LOGIN.includes(reason)
+        ? NEEDS_LOGIN.has(reason)
         : reason === 'AUTH_OLD_REVISION' && login.survivesAuthChange(undefined)
     ) {
       // The token belongs to the stream: all its watches move to another one.
@@ -364,7 +360,7 @@ export class WatchHub {
     const { login } = this.#engine;
     const usedToken = login.token;
     this.#reopening = clock.setTimer(pauseMs, () => {
-      if (error === undefined || !NEEDS_LOGIN.includes(error.reason)) this.#reopen();
+      if (error === undefined || !NEEDS_LOGIN.has(error.reason)) this.#reopen();
       else
         login.renew(usedToken).then(
           () => this.#reopen(),

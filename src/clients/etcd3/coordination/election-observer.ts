@@ -1,5 +1,6 @@
 /** The leader of an election, as it changes. */
 import { EventEmitter } from 'node:events';
+import { hasReason } from '../../client/index.ts';
 import { MultiRangeBuilder } from '../builders/multi-range-builder.ts';
 import { WatchBuilder } from '../builders/watch-builder.ts';
 import type { IKeyValue } from '../messages/common.ts';
@@ -83,7 +84,7 @@ export class ElectionObserver extends EventEmitter<ObserverEvents> {
   #onError(error: Error): void {
     if (this.#isOver) return;
     // The changes that it has missed are gone, but it can read the current state.
-    if (/compacted|restored or replaced/.test(error.message))
+    if (hasReason(error.cause, 'COMPACTED') || hasReason(error.cause, 'HISTORY_CHANGED'))
       this.start().catch((problem: Error) => this.emit('error', problem));
     else this.emit('error', error);
   }

@@ -139,6 +139,8 @@ export class Watcher extends EventEmitter<WatcherEvents> {
       return;
     }
     this.#isOver = true;
-    this.emit('error', castGrpcErrorMessage(`Watcher canceled: ${error.message}`));
+    const cast = castGrpcErrorMessage(`Watcher canceled: ${error.message}`);
+    cast.cause = error;
+    this.emit('error', cast);
   }
 }

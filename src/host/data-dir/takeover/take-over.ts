@@ -1,7 +1,13 @@
 /** `--data-dir` may hold an etcd member: Quoin converts its files and continues as that member. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { bytesText, durationText, type LogSink, type Progress, Notable } from '../../../base/platform/index.ts';
+import {
+  bytesText,
+  durationText,
+  type LogSink,
+  Notable,
+  type Progress,
+} from '../../../base/platform/index.ts';
 import type { Member } from '../../../store/membership/index.ts';
 import { DataDirError } from '../../../store/storage/index.ts';
 import { DataDirLock } from '../../node/fs/data-dir-lock.ts';

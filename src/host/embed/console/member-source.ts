@@ -6,16 +6,27 @@ import {
   AUTH_METHODS,
   type CallOptions,
   CLUSTER_METHODS,
+  type ErrorReason,
   EtcdError,
   INSPECTION_METHODS,
   KV_METHODS,
   LEASE_METHODS,
   MAINTENANCE_METHODS,
   type Method,
+  reasonOf,
   type Service,
 } from '../../../clients/client/index.ts';
 import type { ApiContext, LocalCalls } from '../../../member/api/index.ts';
 import { type MemberView, Reason } from '../../../rpc/wire/index.ts';
+
+/** The member has given up a request that may still be applied. A local call has no connection to lose. */
+const LOST: readonly ErrorReason[] = [
+  'TIMEOUT',
+  'TIMEOUT_LEADER_FAILED',
+  'TIMEOUT_CONNECTION_LOST',
+  'TIMEOUT_TRANSFER',
+  'STOPPED',
+];
 
 /** An authentication request waits this long for a majority before it settles for the member's own replica of the users. */
 const CATCH_UP_MS = 1000;
@@ -90,10 +101,7 @@ function callLocally(
     const call = calls.begin(local, ({ code, message, response }) => {
       signal?.removeEventListener('abort', cancel);
       if (response !== undefined) return resolve(method.answer.decode(response));
-      const isLost =
-        code === Status.DEADLINE_EXCEEDED ||
-        /timed out|leader changed/.test(message) ||
-        message === Reason.STOPPED.message;
+      const isLost = code === Status.DEADLINE_EXCEEDED || LOST.includes(reasonOf(code, message));
       reject(new EtcdError(code, message, { mayHaveBeenDone: isLost && !method.isRepeatable }));
     });
   });

@@ -1,7 +1,7 @@
 /** Which methods are safe to retry, and which must go to the leader. */
 
 import { ByteReader, EMPTY_BYTES, Status } from '../../../../base/stdx/index.ts';
-import { Reason, StatusResponse } from '../../../../rpc/wire/index.ts';
+import { StatusResponse } from '../../../../rpc/wire/index.ts';
 import {
   AUTH_METHODS,
   CLUSTER_METHODS,
@@ -11,6 +11,7 @@ import {
   LEASE_METHODS,
   LOCK_METHODS,
   MAINTENANCE_METHODS,
+  reasonOf,
 } from '../../../client/index.ts';
 import type { ForwardedStream } from './stream-forward.ts';
 import type { ForwardedCall } from './unary-forward.ts';
@@ -42,7 +43,7 @@ const FOR_LEADER: Readonly<Record<string, ForwardedCall['isForLeader']>> = {
     const { header, leader } = StatusResponse.decode(message, start, end);
     return leader === header?.memberId;
   },
-  '/etcdserverpb.Maintenance/MoveLeader': ({ message }) => message !== Reason.NOT_LEADER.message,
+  '/etcdserverpb.Maintenance/MoveLeader': ({ code, message }) => reasonOf(code, message) !== 'NOT_LEADER',
 };
 
 /** Returns field 2 of a response, which follows its header. */

@@ -7,7 +7,7 @@ import {
   WATCHER_DENIED,
   type WatchCreateRequest,
 } from '../../../../rpc/wire/index.ts';
-import { SeenHistory } from '../../../client/index.ts';
+import { cancelReasonOf, NEEDS_LOGIN, SeenHistory } from '../../../client/index.ts';
 import {
   PROGRESS_RETRY_MS,
   SHARED_BACKLOG_BYTES,
@@ -15,7 +15,7 @@ import {
   SHARED_WAITING_BYTES_MIN,
 } from '../limits.ts';
 import type { Outcome } from '../upstream.ts';
-import { ClientWatch, OLD_TOKEN, type WatchOwner } from './client-watch.ts';
+import { ClientWatch, type WatchOwner } from './client-watch.ts';
 import { type ProgressSubject, StreamProgress } from './stream-progress.ts';
 import { NO_WATCH_ID, type WatchMessage, writeControl } from './watch-message.ts';
 import type { WatchPool } from './watch-pool.ts';
@@ -279,7 +279,8 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   }
 
   onEnd(outcome: Outcome): void {
-    const willResume = outcome.message === WATCHER_DENIED.message || OLD_TOKEN.test(outcome.message);
+    const willResume =
+      outcome.message === WATCHER_DENIED.message || NEEDS_LOGIN.has(cancelReasonOf(outcome.message));
     if (!willResume || this.#watches.size === 0) return this.#finish(outcome);
     if (this.#isEnding) return;
     // The caller resumes each watch after its last event, which may be compacted. Only the stream that has ended has sent progress.

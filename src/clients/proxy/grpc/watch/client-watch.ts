@@ -3,15 +3,11 @@
  * response. Once it is up to date, it may share a watch with callers that watch the same.
  */
 import { Status } from '../../../../base/stdx/index.ts';
-import type { SeenHistory } from '../../../client/index.ts';
+import { cancelReasonOf, NEEDS_LOGIN, type SeenHistory } from '../../../client/index.ts';
 import type { Outcome } from '../upstream.ts';
 import { type WatchMessage, watchIdField, writeControl } from './watch-message.ts';
 import type { SourceWatch, WatchSink } from './watch-source.ts';
 import type { WatchSpec } from './watch-spec.ts';
-
-/** The errors for an expired token, or for none once auth is enabled. Clients then get a new token and continue. */
-export const OLD_TOKEN = /etcdserver: (invalid auth token|revision of auth store is old|user name is empty)/;
-const DENIED = /etcdserver: permission denied/;
 
 /** The stream that the watch was asked for on. */
 export interface WatchOwner {
@@ -134,12 +130,13 @@ export class ClientWatch implements WatchSink {
   }
 
   onCanceled(message: WatchMessage): void {
-    if (message.created && OLD_TOKEN.test(message.reason)) {
+    const refusal = message.created ? cancelReasonOf(message.reason) : 'OTHER';
+    if (NEEDS_LOGIN.has(refusal)) {
       // With its new token the caller opens another stream.
       this.fail({ code: Status.UNAVAILABLE, message: message.reason, untouched: false });
       return;
     }
-    if (message.created && DENIED.test(message.reason) && this.#stream.restart()) return;
+    if (refusal === 'PERMISSION_DENIED' && this.#stream.restart()) return;
     this.isOver = true;
     // If the member rejects an existing watch, the caller sees a cancellation.
     const { reason } = message;
