@@ -17,7 +17,7 @@ function scripted() {
       return { cancel() {} };
     },
   };
-  const response = LeaseKeepAliveResponse.toBytes({ id: 1n, ttl: 10 });
+  const response = LeaseKeepAliveResponse.toBytes({ header: undefined, id: 1n, ttl: 10 });
   const engine = {
     ports: { clock, random: { float: () => 0.5, below: () => 0 } },
     closing: new AbortController().signal,

@@ -2,6 +2,7 @@
  * Addresses to listen on, and the connections on them. Listens from the beginning, so that a port in use is found out
  * before anything else is done, and holds what connects until the member serves.
  */
+
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import type { ByteStream, LogSink, Timer } from '../../../base/platform/index.ts';
@@ -25,6 +26,7 @@ import { callsMaxFor } from '../../node/net/held-memory.ts';
 import { type Listener, listenClient } from '../../node/net/listener.ts';
 import type { OpenConnections } from '../../node/net/open-connections.ts';
 import type { Rejection, TlsAcceptorOptions } from '../../node/tls/acceptor.ts';
+import { HUNG_UP } from '../../node/tls/go-errors.ts';
 import { handshakesMaxFor, TOO_MANY_HANDSHAKES } from '../../node/tls/limits.ts';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.ts';
 import { OpenResponses } from './open-responses.ts';
@@ -227,7 +229,7 @@ export class HeldListeners {
   #noteRejected({ remoteAddress, serverName, names, error }: Rejection): void {
     const { log, side } = this.#options;
     // Load balancers and the kubelet probe a port by connecting and hanging up.
-    log.log(error === 'EOF' ? 'debug' : 'warn', `rejected connection on ${side} endpoint`, {
+    log.log(error === HUNG_UP ? 'debug' : 'warn', `rejected connection on ${side} endpoint`, {
       'remote-addr': remoteAddress,
       'server-name': serverName,
       ...(names === undefined ? {} : { 'ip-addresses': names.ips, 'dns-names': names.hosts }),

@@ -10,7 +10,7 @@ import { canonicalAddress, must } from '../../../base/stdx/index.ts';
 import { addressOf } from '../net/socket-address.ts';
 import { type AlternativeNames, alternativeNames, commonNameOf } from './certificate-names.ts';
 import { exclusionOf, foreignAddress } from './client-checks.ts';
-import { handshakeErrorText } from './go-errors.ts';
+import { HUNG_UP, handshakeErrorText } from './go-errors.ts';
 import { type HandshakeTap, tapHandshake } from './handshake-tap.ts';
 import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS, TOO_MANY_HANDSHAKES } from './limits.ts';
 import { closeWith } from './rejection.ts';
@@ -86,7 +86,7 @@ export class TlsAcceptor {
     void this.#options.files.refresh().then(() => {
       if (!this.#waiting.delete(raw)) return;
       if (!raw.destroyed) return this.#admit(raw.off('error', ignore), remoteAddress);
-      const error = raw.errored === null ? 'EOF' : handshakeErrorText(raw.errored);
+      const error = raw.errored === null ? HUNG_UP : handshakeErrorText(raw.errored);
       this.#options.onRejected({ remoteAddress, serverName: '', names: undefined, error });
     });
   }
@@ -110,7 +110,7 @@ export class TlsAcceptor {
   #beginAtFirstBytes(handshake: Handshake): void {
     const raw = handshake.socket;
     const onError = (error: Error): void => this.#reject(handshake, handshakeErrorText(error));
-    const onClose = (): void => this.#reject(handshake, 'EOF');
+    const onClose = (): void => this.#reject(handshake, HUNG_UP);
     raw.on('error', onError).on('close', onClose);
     raw.once('data', (chunk) => {
       raw.off('error', onError).off('close', onClose);
@@ -135,7 +135,7 @@ export class TlsAcceptor {
     closeIfStuck(raw, socket);
     const tap = this.#asks ? tapHandshake(raw, socket, 'CLIENT') : undefined;
     socket.on('error', (error) => this.#reject(handshake, handshakeErrorText(error)));
-    socket.once('close', () => this.#reject(handshake, 'EOF'));
+    socket.once('close', () => this.#reject(handshake, HUNG_UP));
     socket.once('secure', () => void this.#check(handshake, socket, tap));
   }
 

@@ -13,6 +13,9 @@ export function fileErrorText(path: string, error: unknown): string {
   return `open ${path}: ${ERRNO_TEXTS[code ?? ''] ?? message}`;
 }
 
+/** The other side has closed the connection during the handshake. */
+export const HUNG_UP = 'EOF';
+
 /** Go's texts for OpenSSL's error codes. Other errors keep OpenSSL's text. */
 const HANDSHAKE_TEXTS: Readonly<Record<string, string>> = {
   ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE: "tls: client didn't provide a certificate",
@@ -31,8 +34,8 @@ const HANDSHAKE_TEXTS: Readonly<Record<string, string>> = {
   ERR_SSL_SSLV3_ALERT_CERTIFICATE_UNKNOWN: 'remote error: tls: unknown certificate',
   ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED: 'remote error: tls: expired certificate',
   ERR_TLS_HANDSHAKE_TIMEOUT: 'i/o timeout',
-  ECONNRESET: 'EOF',
-  EPIPE: 'EOF',
+  ECONNRESET: HUNG_UP,
+  EPIPE: HUNG_UP,
 };
 
 /** Why a handshake failed. */
