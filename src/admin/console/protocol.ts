@@ -214,7 +214,7 @@ export interface MemberRow {
   /** The members that it cannot reach directly, and their relays, by name. */
   readonly detours: readonly { readonly to: string; readonly via: readonly string[] }[];
   readonly program?: 'quoin' | 'etcd' | undefined;
-  /** Quoin's release. 0.6 and older do not report it. */
+  /** Quoin's release. */
   readonly release?: string | undefined;
   readonly version?: string | undefined;
   /** Its leader priority, unless all are equal. */

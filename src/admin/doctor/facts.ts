@@ -29,6 +29,8 @@ export interface EndpointFacts {
   readonly problem: string;
   readonly certificate: CertificateFacts | undefined;
   readonly status: StatusResponse | undefined;
+  /** The round-trip time of the status request. */
+  readonly answerMs?: number;
   /** Read only if the status has timed out or was turned away, because metrics need no authentication. */
   readonly metrics?: Metrics | undefined;
   /** What the process reports without authentication. */
@@ -104,7 +106,7 @@ export function reportedFacts(
   return { actions, slowRequests, seenByPeer: serving ? 'running' : 'starting', condition };
 }
 
-/** Undefined for etcd, for an older Quoin, and for a member that is down. Another process may have taken its address. */
+/** Undefined for etcd, and for a member that is down. Another process may have taken its address. */
 export function conditionOf(member: MemberFacts): MemberCondition | undefined {
   const candidates = [member.condition, ...member.endpoints.map(({ condition }) => condition)];
   return candidates.find(
@@ -141,8 +143,10 @@ export function votersOf({ members }: Facts): readonly MemberFacts[] {
   return members.filter((member) => !member.isLearner);
 }
 
+export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1;
+
 export function quorumOf(facts: Facts): number {
-  return Math.floor(votersOf(facts).length / 2) + 1;
+  return majorityOf(votersOf(facts).length);
 }
 
 /** The members whose status is known. */
@@ -161,7 +165,7 @@ export function isQuoin({ metrics }: Pick<MemberFacts, 'metrics'>): boolean {
   return metrics?.sum('nodejs_version_info') !== undefined;
 }
 
-/** Undefined for etcd, for Quoin 0.6 and older, and if the metrics cannot be read. */
+/** Undefined for etcd, and if the metrics cannot be read. */
 export function quoinReleaseOf({ metrics }: MemberFacts): string | undefined {
   return metrics?.samples('quoin_build_info')[0]?.labels['version'];
 }
@@ -170,7 +174,6 @@ export function quoinReleaseOf({ metrics }: MemberFacts): string | undefined {
 export function releaseOf(member: MemberFacts): string | undefined {
   const release = quoinReleaseOf(member);
   if (release !== undefined) return `Quoin ${release}`;
-  if (isQuoin(member)) return 'Quoin 0.6 or older';
   const version = member.metrics?.samples('etcd_server_version')[0]?.labels['server_version'];
   return version && `etcd ${version}`;
 }

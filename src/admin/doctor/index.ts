@@ -8,7 +8,7 @@
 export { type RecentAction, recentActions } from './actions.ts';
 export { restoreFaultOf } from './checks/backup.ts';
 export { checkCertificateDemands } from './checks/certificate-demands.ts';
-export { isDiskStalled, recentSyncSeconds, repairShortage } from './checks/disks.ts';
+export { checkStalls, isDiskStalled, recentSyncSeconds, repairShortage } from './checks/disks.ts';
 export { checkHashes } from './checks/hashes.ts';
 export { checkLinks } from './checks/links.ts';
 export { SLOW_READ_MS } from './checks/reads.ts';
@@ -24,7 +24,7 @@ export {
   type CertificateFacts,
   type EndpointFacts,
   type Facts,
-  type HashFacts,
+  hasQuorum,
   idlePhaseOf,
   isAlive,
   isQuoin,

@@ -108,7 +108,7 @@ function MemberLine(props: { readonly member: MemberRow }): JSX.Element {
       <td class="quiet">
         {safe(
           props.member.program === 'quoin'
-            ? `Quoin ${props.member.release ?? t('table.old-release')}`
+            ? `Quoin ${props.member.release ?? ''}`.trim()
             : `${props.member.program ?? '–'} ${props.member.version ?? ''}`.trim(),
         )}
       </td>

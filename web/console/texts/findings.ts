@@ -279,10 +279,7 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   ],
   'clocks-apart': ['成员之间的时钟不一致', '请让所有主机使用相同的时间服务器。'],
   'versions-differ': ['各成员的版本不同', '请逐个成员完成升级，领导者放在最后。'],
-  'releases-differ': [
-    '各成员运行的发行版本不同',
-    '如果这不是有意的，请逐个成员完成升级，领导者放在最后。0.6 及更早的 Quoin 不报告其发行版本。',
-  ],
+  'releases-differ': ['各成员运行的发行版本不同', '如果这不是有意的，请逐个成员完成升级，领导者放在最后。'],
   'downgrade-under-way': ['降级正在进行', '请替换每个成员的程序，或取消降级：'],
   'settings-differ': ['各成员的设置不同', '请逐个成员使用相同的设置重启。'],
   'schemes-differ': ['部分成员使用 TLS，部分没有', '请让所有成员使用相同的协议。'],

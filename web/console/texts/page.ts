@@ -129,7 +129,6 @@ export const PAGE_TEXTS = {
   'table.behind': ['Entries behind', '落后条目'],
   'table.sync': ['Disk sync', '磁盘同步'],
   'table.quota': ['Quota used', '配额用量'],
-  'table.old-release': ['0.6 or older', '0.6 或更早'],
   'table.version': ['Runs', '程序'],
   'table.key': ['Key', '键'],
   'table.prefix': ['Prefix', '前缀'],

@@ -163,6 +163,10 @@ export function isDiskStalled(member: MemberFacts): boolean {
   return stalled(member) !== undefined;
 }
 
+export function checkStalls({ members }: Facts): Finding[] {
+  return members.flatMap((member) => stalled(member) ?? []);
+}
+
 function stalled(member: MemberFacts): Finding | undefined {
   const stall = STALLS.find(({ metric }) => stalledSeconds(member, metric) !== undefined);
   if (stall === undefined) return undefined;

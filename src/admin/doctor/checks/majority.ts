@@ -9,6 +9,7 @@ import {
   type Facts,
   idlePhaseOf,
   isAlive,
+  majorityOf,
   nameOf,
   quorumOf,
   responding,
@@ -102,7 +103,7 @@ export function withoutLogin(endpoints: readonly EndpointFacts[]): Finding | und
     }))
     .sort((a, b) => b.connected - a.connected);
   const { size, connected } = seen[0]!;
-  const quorum = Math.floor(size / 2) + 1;
+  const quorum = majorityOf(size);
   if (connected >= quorum) return undefined;
   // Endpoints beyond the size of the cluster are former members or second names, and may be the closed ones.
   const surplus = Math.max(0, endpoints.length - size);

@@ -41,7 +41,7 @@ function quotas({ members }: Facts): Finding[] {
 }
 
 /**
- * A member's effective setting. etcd and an older Quoin show only their command line, which tells nothing if they are
+ * A member's effective setting. etcd shows only its command line, which tells nothing if it is
  * configured by a file or by environment variables.
  */
 export function settingOf({ metrics, flags }: MemberFacts, name: string): string | undefined {

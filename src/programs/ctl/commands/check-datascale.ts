@@ -2,9 +2,9 @@ import { randomBytes } from 'node:crypto';
 import { CommandError } from '../../tool/command-error.ts';
 import { checkPrefixEmpty, cleanUp, type LoadName, loadName } from '../check-load.ts';
 import { type Call, type Command, option, refuseSurplus } from '../command.ts';
-import { openProbe } from '../doctor/open-probe.ts';
-import type { Probe } from '../doctor/probe.ts';
 import { runLoad } from '../load.ts';
+import { openProbe } from '../observe/open-probe.ts';
+import type { Probe } from '../observe/probe.ts';
 
 const KEY_BYTES = 512;
 const VALUE_BYTES = 512;

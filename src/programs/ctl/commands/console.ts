@@ -10,9 +10,9 @@ import { createHttpServer } from '../../../host/node/http/http-server.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import { badArguments, type Call, type Command, option } from '../command.ts';
 import { certificateUserOf, checkAtStart, standingOf } from '../console/login.ts';
-import { Observer } from '../console/observer.ts';
-import { openProbe } from '../doctor/open-probe.ts';
+import { Observations } from '../console/observations.ts';
 import { userOf } from '../inspection.ts';
+import { openProbe } from '../observe/open-probe.ts';
 
 const PORT_MAX = 65_535;
 /** A member that takes longer to report its status is shown as silent. */
@@ -71,14 +71,16 @@ export const consoleCommand: Command = {
 async function sourceOf(call: Call): Promise<Source> {
   const { rpc } = await call.connect();
   await checkAtStart(call, rpc);
-  const observer = new Observer(await openProbe(call, PROBE_TIMEOUT_MS), await call.endpoints(false), () =>
-    standingOf(rpc),
+  const observations = new Observations(
+    await openProbe(call, PROBE_TIMEOUT_MS),
+    await call.endpoints(false),
+    () => standingOf(rpc),
   );
   const settings = await connectionSettings(call);
   return {
     user: userOf(call),
     certificateUser: certificateUserOf(call),
-    observe: () => observer.observe(),
+    observe: () => observations.next(),
     rpcsOf: () => rpc,
     optionsFor: (member) => member.status && call.only(respondingAt(member)),
     lineOf: (command) => offeredLine(settings, command),

@@ -2,8 +2,8 @@ import { diagnose } from '../../../admin/doctor/index.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import { type Command, option, refuseSurplus } from '../command.ts';
 import { gather } from '../doctor/gather.ts';
-import { openProbe } from '../doctor/open-probe.ts';
 import { gapsOf, reportView } from '../doctor/report.ts';
+import { openProbe } from '../observe/open-probe.ts';
 
 const FOUND_WARNINGS = 1;
 const FOUND_ERRORS = 2;

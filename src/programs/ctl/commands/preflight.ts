@@ -1,7 +1,7 @@
 import { checkPreflightFormat, concludePreflight } from '../../tool/preflight-report.ts';
 import { badArguments, type Command, option } from '../command.ts';
 import { gather } from '../doctor/gather.ts';
-import { openProbe } from '../doctor/open-probe.ts';
+import { openProbe } from '../observe/open-probe.ts';
 import { assess } from '../preflight/assess.ts';
 import { givenFlags, runUtility } from '../utility.ts';
 

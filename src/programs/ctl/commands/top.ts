@@ -3,12 +3,13 @@ import type { ReadStream, WriteStream } from 'node:tty';
 import type { RpcClient } from '../../../host/node/client/rpc-client.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import { badArguments, type Call, type Command, option } from '../command.ts';
-import { openProbe } from '../doctor/open-probe.ts';
 import { openInspector } from '../inspection.ts';
+import { Observer } from '../observe/observer.ts';
+import { openProbe } from '../observe/open-probe.ts';
 import { averaged, type Busy, BusyPrefixes } from '../top/busy-prefixes.ts';
 import { fit } from '../top/layout.ts';
 import { ratesBetween } from '../top/rates.ts';
-import { type Sample, Sampler } from '../top/sample.ts';
+import { type Sample, takeSample } from '../top/sample.ts';
 import { Screen } from '../top/screen.ts';
 import { type Frame, frameJson, frameLines } from '../top/view.ts';
 
@@ -31,12 +32,14 @@ export const top: Command = {
     if (call.args.length > 0) throw badArguments('top takes no arguments');
     if (call.number('interval') < INTERVAL_MS_MIN) throw badArguments('--interval must be at least 100ms');
     const client = await call.connect();
-    const sampler = new Sampler(await openProbe(call), await call.endpoints(false));
-    const first = await sampler.take();
+    const probe = await openProbe(call);
+    const observer = new Observer(probe, await call.endpoints(false));
+    const take = () => takeSample(probe, observer);
+    const first = await take();
     if (first.members.length === 0) throw new CommandError(`no member responds: ${first.problem}`, 2);
     const quit = new AbortController();
     const stop = AbortSignal.any([call.terminal.stopSignal(), quit.signal]);
-    const frames = framesOf(call, client, sampler, first, stop);
+    const frames = framesOf(call, client, take, first, stop);
     const screen = screenOf(call, () => quit.abort());
     if (screen === undefined) return printFrames(call, frames);
     screen.open();
@@ -75,7 +78,7 @@ async function printFrames(call: Call, frames: AsyncIterable<Frame>): Promise<vo
 async function* framesOf(
   call: Call,
   client: RpcClient,
-  sampler: Sampler,
+  take: () => Promise<Sample>,
   first: Sample,
   stop: AbortSignal,
 ): AsyncGenerator<Frame, void> {
@@ -92,7 +95,7 @@ async function* framesOf(
     if (look !== undefined) looks.push(look);
     if (looks.length > LOOKS_MAX) looks.shift();
     if (stop.aborted) return;
-    const sample = await sampler.take();
+    const sample = await take();
     if (stop.aborted) return;
     yield { sample, rates: ratesBetween(before, sample), busy: look && averaged(looks), time: new Date() };
     before = sample;

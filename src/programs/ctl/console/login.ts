@@ -6,7 +6,7 @@ import { readTlsFile } from '../../../host/node/tls/reloading-files.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import type { Call } from '../command.ts';
 import { isEtcdError } from '../failures.ts';
-import type { Standing } from './observer.ts';
+import type { Standing } from './observations.ts';
 
 const EXIT_BAD_CONNECTION = 2;
 /** The console also starts while the cluster is down, so it does not wait for long. */

@@ -5,6 +5,7 @@ import {
   checkHashes,
   checkLinks,
   type Facts,
+  isQuoin,
   leaderOf,
   type MemberFacts,
   nameOf,
@@ -16,7 +17,7 @@ import { hasQuirk, QUIRKS, releaseProblem } from '../../../store/membership/inde
 import { dataBytesOf, memoryRemark } from '../../tool/preflight-memory.ts';
 import { type PreflightReport, type Remark, takeoverSeconds } from '../../tool/preflight-report.ts';
 import { DATABASE_GROWTH } from '../../tool/preflight-space.ts';
-import { ignoredSettings, isQuoin, refusedSettings } from './settings.ts';
+import { ignoredSettings, refusedSettings } from './settings.ts';
 import { assessSpace } from './space.ts';
 
 const LOG_BYTES = 64e6;

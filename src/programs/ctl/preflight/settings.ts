@@ -1,14 +1,10 @@
 /** Finds the flags and feature gates of the running members that Quoin would refuse or ignore. */
 
-import { type Facts, type MemberFacts, nameOf } from '../../../admin/doctor/index.ts';
+import { type Facts, isQuoin, type MemberFacts, nameOf } from '../../../admin/doctor/index.ts';
 import { refusalOf } from '../../../base/flags/retired-flags.ts';
 import { GATES, isTrue, whyIgnored } from '../../../host/config/feature-gates.ts';
 import { GATE_FLAGS, KNOWN_FLAGS } from '../../../host/config/flags/flag-aliases.ts';
 import type { Remark } from '../../tool/preflight-report.ts';
-
-export function isQuoin({ metrics }: MemberFacts): boolean {
-  return metrics?.sum('nodejs_version_info') !== undefined;
-}
 
 /** The feature gates on the command line, and those that the metrics show to differ from their defaults. */
 function gatesOf({ flags, metrics }: MemberFacts): Map<string, boolean> {

@@ -1,5 +1,17 @@
 /** The state of the cluster, as lines of text. */
-import { countedBytes, quotaOf, type RecentSlowRequest } from '../../../admin/doctor/index.ts';
+import {
+  checkLinks,
+  checkStalls,
+  countedBytes,
+  type Finding,
+  hasQuorum,
+  isAlive,
+  isSkipped,
+  quorumOf,
+  quotaOf,
+  type RecentSlowRequest,
+  votersOf,
+} from '../../../admin/doctor/index.ts';
 import { bytesText } from '../../../base/platform/index.ts';
 import { printable } from '../../../base/stdx/index.ts';
 import type { Busy, BusyPrefix } from './busy-prefixes.ts';
@@ -19,13 +31,13 @@ const PREFIXES_MAX = 10;
 const SLOW_REQUESTS_MAX = 5;
 
 /** The most important columns come first: they stay when the window is narrow. */
-const MEMBER_COLUMNS: readonly Column<MemberRates>[] = [
+const memberColumns = (all: Sample): readonly Column<MemberRates>[] => [
   { title: 'MEMBER', isText: true, cell: ({ sample }) => sample.name },
-  { title: 'ROLE', isText: true, cell: roleOf },
+  { title: 'ROLE', isText: true, cell: ({ sample }) => roleOf(all, sample) },
   { title: 'REQ/S', cell: ({ requestsPerSecond }) => rateText(requestsPerSecond) },
   {
     title: 'ANSWER',
-    cell: ({ sample }) => (sample.status === undefined ? UNKNOWN : msText(sample.answerMs)),
+    cell: ({ sample }) => (sample.status === undefined ? UNKNOWN : msText(answerMsOf(sample))),
   },
   { title: 'SYNC', cell: ({ syncSeconds }) => secondsText(syncSeconds) },
   { title: 'DB', cell: ({ sample }) => sizeText(sample.status?.dbSize) },
@@ -87,8 +99,8 @@ export function frameLines({ sample, rates, busy, time }: Frame, width: number):
   if (sample.members.length === 0) return [`${clock}  no member responds: ${sample.problem}`];
   const slow = sample.slowRequests?.slice(0, SLOW_REQUESTS_MAX) ?? [];
   const sections = [
-    [headLine(sample, clock), ...quorumLines(sample), ...alarmLines(sample)],
-    tableLines(MEMBER_COLUMNS, rates.members, width),
+    [headLine(sample, clock), ...quorumLines(sample), ...alarmLines(sample), ...faultLines(sample)],
+    tableLines(memberColumns(sample), rates.members, width),
     rates.requests.length === 0 ? [] : tableLines(REQUEST_COLUMNS, rates.requests, width),
     rates.clients.length === 0 ? [] : tableLines(CLIENT_COLUMNS, rates.clients, width),
     slow.length === 0 ? [] : tableLines(SLOW_COLUMNS, slow, width),
@@ -111,16 +123,24 @@ function headLine({ members, problem }: Sample, clock: string): string {
   return `${clock}  ${count}  leader ${leader?.name ?? 'unknown'}  term ${term}  revision ${revision}`;
 }
 
-function quorumLines({ members, problem }: Sample): string[] {
+function quorumLines(sample: Sample): string[] {
   const advice = 'Run "doctor" for the remedy.';
-  if (problem !== '') return [`!! no leader, so authentication is not possible. ${advice}`];
-  const voters = members.filter(({ isLearner }) => isLearner !== true);
-  const missing = voters.filter(({ status }) => status === undefined).map(({ name }) => name);
-  const quorum = Math.floor(voters.length / 2) + 1;
-  if (voters.length - missing.length >= quorum || members.some(({ status }) => status?.leader)) return [];
+  if (sample.problem !== '') return [`!! no leader, so authentication is not possible. ${advice}`];
+  if (hasQuorum(sample) || sample.members.some(({ status }) => status?.leader)) return [];
+  const voters = votersOf(sample);
+  const missing = voters.filter((member) => !isAlive(sample, member)).map(({ name }) => name);
   return [
-    `!! no majority: ${quorum} of ${voters.length} are needed; missing: ${missing.join(', ')}. ${advice}`,
+    `!! no majority: ${quorumOf(sample)} of ${voters.length} are needed; missing: ${missing.join(', ')}. ${advice}`,
   ];
+}
+
+/** The stalled disks and broken links, which the figures do not show. */
+function faultsOf(sample: Sample): Finding[] {
+  return [...checkStalls(sample), ...checkLinks(sample)];
+}
+
+function faultLines(sample: Sample): string[] {
+  return faultsOf(sample).map(({ subjects, problem }) => `!! ${subjects.join(', ')}: ${problem}`);
 }
 
 function alarmLines({ members }: Sample): string[] {
@@ -140,9 +160,15 @@ function busyLines(busy: Busy | undefined, width: number): string[] {
   return rows.length === 0 ? [] : tableLines(PREFIX_COLUMNS, rows, width);
 }
 
-function roleOf({ sample: { id, status, metrics, isSkipped } }: MemberRates): string {
-  if (isSkipped) return 'no TLS';
-  if (status === undefined) return metrics === undefined ? 'no answer' : 'no leader';
+function answerMsOf({ endpoints, status }: MemberSample): number {
+  return endpoints.find((each) => each.status === status)?.answerMs ?? 0;
+}
+
+function roleOf(all: Sample, member: MemberSample): string {
+  const { id, status, endpoints } = member;
+  if (isSkipped(member, all)) return 'no TLS';
+  if (status === undefined)
+    return endpoints.some(({ state }) => state === 'leaderless') ? 'no leader' : 'no answer';
   if (status.isLearner) return 'learner';
   return status.leader === id ? 'leader' : 'follower';
 }
@@ -159,7 +185,7 @@ function sizeText(value: number | undefined): string {
   return value === undefined ? UNKNOWN : bytesText(value);
 }
 
-function quotaPartOf(sample: Pick<MemberSample, 'status' | 'metrics'>): number | undefined {
+function quotaPartOf(sample: MemberSample): number | undefined {
   return sample.status && quotaOf(sample) > 0 ? countedBytes(sample) / quotaOf(sample) : undefined;
 }
 
@@ -177,23 +203,22 @@ function msText(ms: number): string {
 
 /** For programs: one object a frame. */
 export function frameJson({ sample, rates, busy, time }: Frame): string {
-  const members = rates.members.map(
-    ({ sample: { id, name, status, metrics, answerMs, isSkipped }, ...rest }) => ({
-      id: id.toString(16),
-      name,
-      role: roleOf({ sample: { id, status, metrics, isSkipped } } as MemberRates),
-      answerMs,
-      dbSize: status?.dbSize,
-      dbSizeInUse: status?.dbSizeInUse,
-      quotaPart: quotaPartOf({ status, metrics }),
-      raftAppliedIndex: status?.raftAppliedIndex,
-      ...rest,
-    }),
-  );
+  const members = rates.members.map(({ sample: member, ...rest }) => ({
+    id: member.id.toString(16),
+    name: member.name,
+    role: roleOf(sample, member),
+    answerMs: answerMsOf(member),
+    dbSize: member.status?.dbSize,
+    dbSizeInUse: member.status?.dbSizeInUse,
+    quotaPart: quotaPartOf(member),
+    raftAppliedIndex: member.status?.raftAppliedIndex,
+    ...rest,
+  }));
   const { problem } = sample;
   const result = { time: time.toISOString(), problem: problem || undefined, members };
   return JSON.stringify({
     ...result,
+    findings: faultsOf(sample).map(({ code, subjects, problem }) => ({ code, subjects, problem })),
     requests: rates.requests,
     clients: rates.clients,
     slowRequests: sample.slowRequests,

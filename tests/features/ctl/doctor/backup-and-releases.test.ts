@@ -9,8 +9,8 @@ type Figures = Record<string, number>;
 const clusterOf = (...members: Figures[]) =>
   factsOf(members.map((figures, i) => memberWith(i + 1, { metrics: metricsWith(figures) })));
 
-const OLD = { 'nodejs_version_info{version="v24"}': 1, 'etcd_server_version{server_version="3.6.0"}': 1 };
-const release = (version: string): Figures => ({ ...OLD, [`quoin_build_info{version="${version}"}`]: 1 });
+const QUOIN = { 'nodejs_version_info{version="v24"}': 1, 'etcd_server_version{server_version="3.6.0"}': 1 };
+const release = (version: string): Figures => ({ ...QUOIN, [`quoin_build_info{version="${version}"}`]: 1 });
 const BACKING = { ...release('0.7.0'), quoin_backup_lag_seconds: 1, quoin_backup_base_timestamp_seconds: 5 };
 const FAILING = { ...BACKING, quoin_backup_failing: 1 };
 const DENIED = { ...FAILING, 'quoin_backup_unrestorable{cause="denied",detail="HTTP 403"}': 1 };
@@ -43,9 +43,9 @@ test('an archive without a base is given no time', () => {
 test('different releases are a note, which claims no more than each member tells', () => {
   const notes = (...members: Figures[]) => notesOf(clusterOf(...members)).map(({ problem }) => problem);
   const etcd = { 'etcd_server_version{server_version="3.5.30"}': 1 };
-  assert.deepEqual(notes(release('0.7.0'), OLD, etcd, release('0.7.1'), {}), [
-    'the members run different releases (a: Quoin 0.7.0; b: Quoin 0.6 or older; c: etcd 3.5.30; d: Quoin 0.7.1)',
+  assert.deepEqual(notes(release('0.7.0'), etcd, release('0.7.1'), {}), [
+    'the members run different releases (a: Quoin 0.7.0; b: etcd 3.5.30; c: Quoin 0.7.1)',
   ]);
   assert.deepEqual(notes(release('0.7.0'), release('0.7.0'), {}), []);
-  assert.equal(shown(release('0.7.0'), OLD, OLD), '');
+  assert.equal(shown(release('0.7.0'), release('0.7.1'), release('0.7.1')), '');
 });

@@ -13,10 +13,10 @@ import { fit } from '../../../../src/programs/ctl/top/layout.ts';
 import { ratesBetween } from '../../../../src/programs/ctl/top/rates.ts';
 import type { Sample } from '../../../../src/programs/ctl/top/sample.ts';
 import { Screen } from '../../../../src/programs/ctl/top/screen.ts';
-import { frameLines } from '../../../../src/programs/ctl/top/view.ts';
+import { frameJson, frameLines } from '../../../../src/programs/ctl/top/view.ts';
 import { connect } from '../../../../src/programs/exports/client.ts';
 import { startServer } from '../../../../src/programs/exports/server.ts';
-import { statusWith } from '../doctor/healthy.ts';
+import { factsOf, memberWith, metricsWith } from '../doctor/healthy.ts';
 
 function sampleAt(seconds: number, puts: number, failed: number, startedAt = 1): Sample {
   const metrics = new Metrics(
@@ -30,8 +30,7 @@ function sampleAt(seconds: number, puts: number, failed: number, startedAt = 1):
       'etcd_debugging_mvcc_watcher_total 7',
     ].join('\n'),
   );
-  const member = { id: 1n, name: 'a', status: statusWith(1n), metrics, answerMs: 1.5 };
-  return { atMs: seconds * 1000, members: [member], problem: '' };
+  return { ...factsOf([memberWith(1, { metrics })]), atMs: seconds * 1000, problem: '' };
 }
 
 test("rates cover the time between two samples, without top's own requests", () => {
@@ -74,6 +73,18 @@ test('binary parts of keys make no prefixes, and a long prefix leaves room for i
   const busy = { prefixes: [{ prefix: 'x'.repeat(200), perSecond: 12 }], problem: '' };
   const lines = frameLines({ sample, rates: ratesBetween(sample, sample), busy, time: new Date() }, 80);
   assert.ok(lines.some((line) => /^x+… +~12/.test(line)));
+});
+
+test('a stalled disk and a broken link are shown above the members', () => {
+  const stalled = memberWith(1, { metrics: metricsWith({ quoin_disk_wal_lag_seconds: 7 }) });
+  const relayed = memberWith(2, { metrics: metricsWith({ 'quoin_network_peer_detour{To="3",Via="1"}': 1 }) });
+  const sample = { ...factsOf([stalled, relayed, memberWith(3)]), atMs: 0, problem: '' };
+  const frame = { sample, rates: ratesBetween(sample, sample), busy: undefined, time: new Date() };
+  const [, stall, link] = frameLines(frame, 120);
+  assert.match(stall!, /^!! a: .* for 7000 ms$/);
+  assert.match(link!, /^!! b, c: the link between them is broken, so their messages go through a$/);
+  const codes = JSON.parse(frameJson(frame)).findings.map(({ code }: { code: string }) => code);
+  assert.deepEqual(codes, ['disk-stalled', 'link-broken']);
 });
 
 test('the terminal is given back as it was, once', () => {

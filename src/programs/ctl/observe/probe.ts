@@ -41,6 +41,11 @@ export interface ProbeOptions {
 
 type Pages = Pick<MemberFacts, 'clockAheadMs' | 'metrics' | 'flags'>;
 
+interface TimedStatus {
+  readonly status: StatusResponse;
+  readonly answerMs: number;
+}
+
 export class Probe {
   readonly #options: ProbeOptions;
 
@@ -61,7 +66,7 @@ export class Probe {
     return { ...found, condition, state: 'not-serving', problem: `${condition.name} is ${condition.phase}` };
   }
 
-  /** A member gives it even while it serves no clients. Undefined for etcd and an older Quoin. */
+  /** A member gives it even while it serves no clients. Undefined for etcd. */
   async condition(endpoint: string): Promise<MemberCondition | undefined> {
     const page = await this.#page(endpoint, CONDITION_PATH);
     try {
@@ -76,7 +81,7 @@ export class Probe {
     const reached = await reach(parseEndpoint(addressOf(endpoint)), timeoutMs);
     if (reached.state !== 'answers') return { endpoint, ...reached, status: undefined };
     try {
-      return { endpoint, ...reached, status: await this.#status(endpoint) };
+      return { endpoint, ...reached, ...(await this.#status(endpoint)) };
     } catch (error) {
       if (!isEtcdError(error)) throw error;
       const state = stateOf(error);
@@ -93,7 +98,7 @@ export class Probe {
     }
   }
 
-  async status(endpoint: string): Promise<StatusResponse | undefined> {
+  async status(endpoint: string): Promise<TimedStatus | undefined> {
     return orUndefined(this.#status(endpoint));
   }
 
@@ -186,8 +191,10 @@ export class Probe {
     );
   }
 
-  #status(endpoint: string): Promise<StatusResponse> {
-    return this.#options.client.rpc.maintenance.status({}, this.#only(endpoint));
+  async #status(endpoint: string): Promise<TimedStatus> {
+    const startMs = performance.now();
+    const status = await this.#options.client.rpc.maintenance.status({}, this.#only(endpoint));
+    return { status, answerMs: performance.now() - startMs };
   }
 
   #only(endpoint: string): { readonly endpoint: string; readonly timeoutMs: number } {
