@@ -8,18 +8,27 @@ import type { Failure } from './protocol.ts';
 export class ConsoleError extends Error {
   override readonly name = 'ConsoleError';
   readonly code: Failure['code'];
+  readonly reason: Failure['reason'];
 
-  constructor(code: Failure['code'], message: string) {
+  constructor(code: Failure['code'], message: string, reason?: Failure['reason']) {
     super(message);
     this.code = code;
+    this.reason = reason;
   }
 }
 
 /** Returns undefined for an error that is not expected. */
 export function failureOf(error: unknown): Failure | undefined {
-  if (error instanceof ConsoleError) return { code: error.code, message: error.message };
-  if (error instanceof UndoError) return { code: 'other', message: error.message };
-  return error instanceof EtcdError ? { code: codeOf(error), message: error.message } : undefined;
+  if (error instanceof ConsoleError)
+    return { code: error.code, message: error.message, reason: error.reason };
+  if (error instanceof UndoError) return { code: 'other', message: error.message, reason: error.reason };
+  if (!(error instanceof EtcdError)) return undefined;
+  return { code: codeOf(error), message: error.message, reason: reasonOf(error) };
+}
+
+function reasonOf(error: EtcdError): Failure['reason'] {
+  if (error.reason === 'USER_NOT_FOUND') return error.reason;
+  return isSizeRefusal(error) ? 'TOO_LARGE' : undefined;
 }
 
 function codeOf(error: EtcdError): Failure['code'] {

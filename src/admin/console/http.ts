@@ -106,7 +106,7 @@ function readJson(request: HttpRequest, bytesMax: number): Promise<unknown> {
       onChunk(chunk) {
         bytes += chunk.length;
         if (bytes <= bytesMax) body.raw(chunk);
-        else reject(new ConsoleError('invalid', 'the request is too large'));
+        else reject(new ConsoleError('invalid', 'the request is too large', 'TOO_LARGE'));
       },
       onEnd() {
         try {

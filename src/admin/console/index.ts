@@ -10,4 +10,4 @@ export { Console } from './console.ts';
 export { consoleHandler } from './http.ts';
 export { offeredLine } from './offered-line.ts';
 export type { ConsoleRpcs, Observation, Source, Users } from './source.ts';
-export { factsOfViews } from './view-facts.ts';
+export { factsOfViews, type OwnView } from './view-facts.ts';

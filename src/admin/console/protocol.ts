@@ -108,6 +108,8 @@ export interface Failure {
     | 'invalid'
     | 'other';
   readonly message: string;
+  /** Set for the failures that the page treats specially. */
+  readonly reason?: 'TOO_LARGE' | 'USER_NOT_FOUND' | 'FUTURE_REVISION' | 'TOO_MANY_CHANGES' | undefined;
 }
 
 /** The page also uses this table, to tell the server's errors from a proxy's. */

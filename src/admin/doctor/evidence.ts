@@ -17,15 +17,11 @@ export interface Rejection {
   readonly problem: string;
 }
 
-export function isCertificateProblem(problem: string): boolean {
-  return /certificate|SSL routines/i.test(problem);
-}
-
-export function rejectionAt({ state, problem, certificate }: EndpointFacts): Rejection | undefined {
-  if (state === 'denied')
-    return { kind: /permission denied/.test(problem) ? 'permission' : 'login', problem };
+export function rejectionAt({ state, problem, failure, certificate }: EndpointFacts): Rejection | undefined {
+  if (state === 'denied') return { kind: failure === 'forbidden' ? 'permission' : 'login', problem };
   // A server that rejects a client certificate may close the connection without saying why.
-  const isTls = state === 'refused' && (certificate !== undefined || isCertificateProblem(problem));
+  const isTls =
+    state === 'refused' && (certificate !== undefined || failure === 'untrusted' || failure === 'tls');
   return isTls ? { kind: 'certificate', problem } : undefined;
 }
 
@@ -44,8 +40,8 @@ export function rejectionOf(facts: Facts): Rejection | undefined {
 }
 
 /** True if the host responded that nothing listens. Silence and routing errors say nothing about the process. */
-export function isVacant({ state, problem }: EndpointFacts): boolean {
-  return state === 'closed' && /ECONNREFUSED|ENOENT/.test(problem);
+export function isVacant({ state, failure }: EndpointFacts): boolean {
+  return state === 'closed' && (failure === 'refused' || failure === 'no-socket');
 }
 
 export function isKnownDown({ seenFrom }: Facts, member: MemberFacts): boolean {

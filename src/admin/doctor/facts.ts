@@ -1,4 +1,5 @@
 /** The facts about a cluster. The checks are functions of them. */
+import type { FailureKind } from '../../base/platform/index.ts';
 import type { MemberCondition, MemberReport, SlowRequest, StatusResponse } from '../../rpc/wire/index.ts';
 import type { Metrics } from './metrics/metrics.ts';
 
@@ -25,8 +26,10 @@ export interface EndpointFacts {
    * which is impossible without a leader. `not-serving`: its condition says that it starts, waits or repairs.
    */
   readonly state: 'answers' | 'closed' | 'refused' | 'silent' | 'denied' | 'leaderless' | 'not-serving';
-  /** Why there is no status. */
+  /** Why there is no status, for people. */
   readonly problem: string;
+  /** The same for the checks, if it is known. `forbidden`: the credentials are valid, but lack a permission. */
+  readonly failure?: FailureKind | 'forbidden' | undefined;
   readonly certificate: CertificateFacts | undefined;
   readonly status: StatusResponse | undefined;
   /** The round-trip time of the status request. */

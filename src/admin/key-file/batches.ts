@@ -23,10 +23,15 @@ export function batchesOf<T>(items: readonly T[], itemsMax: number, bytesOf: (it
   return batches;
 }
 
-/** True if a cluster or a proxy has refused a message for its bytes or its operations. The console's page has only the text. */
+/** The texts of etcd and gRPC, which a proxy may wrap in its own. */
+const SIZE_REFUSALS = /request is too large|too many operations in txn request|larger than max/;
+
+/** True if a cluster, a proxy or the console has refused a message for its bytes or its operations. */
 export function isSizeRefusal(error: unknown): error is Error {
-  const refusals = /request is too large|too many operations in txn request|larger than max/;
-  return error instanceof Error && refusals.test(error.message);
+  if (!(error instanceof Error)) return false;
+  const { code, reason } = error as { code?: unknown; reason?: unknown };
+  const isGrpcStatus = typeof code === 'number';
+  return isGrpcStatus ? SIZE_REFUSALS.test(error.message) : reason === 'TOO_LARGE';
 }
 
 /**

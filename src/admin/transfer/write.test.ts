@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { EtcdError } from '../../clients/client/index.ts';
+import { Reason } from '../../rpc/wire/index.ts';
 import { commitWrites, type WriteClient } from './write.ts';
 
 /** A cluster that refuses every transaction for its size. The key was last written at `before`, and at `between` just before the put. */
 function clusterWith(before: number, between = before) {
   const puts: unknown[] = [];
   const kv = {
-    txn: () => Promise.reject(new Error('etcdserver: request is too large')),
+    txn: () => Promise.reject(new EtcdError(Reason.TOO_LARGE.code, Reason.TOO_LARGE.message)),
     range: async ({ revision = 0 }) => ({
       header: { revision: 10 },
       kvs: [{ modRevision: revision === 0 ? before : between, lease: 7n }],

@@ -12,6 +12,12 @@ import { isCompacted, type KeyRange, type Past, sideBySide, storedPast, type Und
 /** The undo cannot be planned. `message` is for the user. */
 export class UndoError extends Error {
   override readonly name = 'UndoError';
+  readonly reason: 'FUTURE_REVISION' | 'TOO_MANY_CHANGES' | undefined;
+
+  constructor(message: string, reason?: UndoError['reason']) {
+    super(message);
+    this.reason = reason;
+  }
 }
 
 /**
@@ -89,7 +95,10 @@ export async function planBetween(
 export async function revisionFrom(client: UndoClient, range: KeyRange, revision: number): Promise<number> {
   const current = (await client.kv.range({ ...range, countOnly: true })).header!.revision;
   if (revision > current)
-    throw new UndoError(`revision ${revision} is in the future: the cluster is at ${current}`);
+    throw new UndoError(
+      `revision ${revision} is in the future: the cluster is at ${current}`,
+      'FUTURE_REVISION',
+    );
   return current;
 }
 
@@ -125,7 +134,10 @@ async function planOnce(
     );
     bytes += plannedBytesOf(change.key, (then?.value.length ?? 0) + (now?.value.length ?? 0));
     if (bytes > (options.bytesMax ?? PLAN_BYTES_DEFAULT)) {
-      throw new UndoError('too many keys have changed for one undo: undo longer prefixes one by one');
+      throw new UndoError(
+        'too many keys have changed for one undo: undo longer prefixes one by one',
+        'TOO_MANY_CHANGES',
+      );
     }
   }
   const transactions = transactionsOf(changes, options);

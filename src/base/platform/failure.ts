@@ -6,11 +6,13 @@ export interface Failure {
 
 /**
  * - `refused`: the host has responded that nothing listens at the address.
+ * - `no-socket`: the file of a Unix socket does not exist.
  * - `unknown-host`: the host's name cannot be resolved.
  * - `untrusted`: one side has rejected the other's certificate.
+ * - `tls`: TLS has failed for another reason.
  * - `silent`: nothing has come in time.
  */
-export type FailureKind = 'refused' | 'unknown-host' | 'untrusted' | 'silent' | 'other';
+export type FailureKind = 'refused' | 'no-socket' | 'unknown-host' | 'untrusted' | 'tls' | 'silent' | 'other';
 
 /** A failure that no decision tells apart from others. */
 export const otherFailure = (text: string): Failure => ({ kind: 'other', text });

@@ -15,7 +15,6 @@ import type { Closing, Condition } from '../../member/lifecycle/index.ts';
 import type { Routes } from '../../member/peer/index.ts';
 import type { AutomaticActions } from '../../member/server/index.ts';
 import type { MethodHandler } from '../../rpc/transport/index.ts';
-import type { MemberView } from '../../rpc/wire/index.ts';
 import type { ReloadingFiles } from '../node/tls/reloading-files.ts';
 import type { Audit } from './audit.ts';
 import type { MemberBackup } from './backup/member-backup.ts';
@@ -38,7 +37,7 @@ export interface InspectionSetup {
 
 export interface OpenInspection {
   readonly methods: readonly [string, MethodHandler][];
-  readonly members: () => Promise<MemberView[]>;
+  readonly members: ClusterView['members'];
   readonly slowRequests: SlowRequests;
   /** For the peer port. */
   readonly reportEndpoint: Endpoint;

@@ -115,13 +115,13 @@ export class Terminal {
       child = spawn(name!, args, { env: { ...this.environment, ...environment }, stdio: ['ignore', ...fds] });
     } catch (error) {
       // Node.js throws some errors, and emits the others.
-      return { code: 1, problem: startProblem(name!, error as Error) };
+      return unstarted(name!, error as Error);
     }
     if (child.pid !== undefined) onStart?.(child.pid);
     child.stdout?.on('data', (piece) => this.output.write(piece));
     child.stderr?.on('data', (piece) => this.errors.write(piece));
     return new Promise((resolve) => {
-      child.on('error', (error) => resolve({ code: 1, problem: startProblem(name!, error) }));
+      child.on('error', (error) => resolve(unstarted(name!, error)));
       child.on('close', (code, signal) => {
         if (code === 0) resolve({ code, problem: '' });
         else
@@ -160,6 +160,7 @@ export interface ProgramEnd {
   readonly code: number;
   /** '' if all was well. */
   readonly problem: string;
+  readonly isUnstarted?: boolean;
 }
 
 /** Ends the process as the signal does when it has no handler. */
@@ -170,9 +171,11 @@ function exitBy(signal: NodeJS.Signals): never {
 }
 
 /** Explains why a program could not start, in the terms that a shell user knows. */
-function startProblem(name: string, error: Error): string {
-  if (name.includes('/')) return `fork/exec ${name}: ${fileProblem(error)}`;
-  return `exec: ${JSON.stringify(name)}: executable file not found in $PATH`;
+function unstarted(name: string, error: Error): ProgramEnd {
+  const problem = name.includes('/')
+    ? `fork/exec ${name}: ${fileProblem(error)}`
+    : `exec: ${JSON.stringify(name)}: executable file not found in $PATH`;
+  return { code: 1, problem, isUnstarted: true };
 }
 
 function typed(input: ReadStream): Promise<string> {

@@ -14,9 +14,8 @@ export async function runUtility(call: Call, words: readonly string[]): Promise<
     ? [process.execPath, join(dirname(realpathSync(call.programPath)), 'quoinutl')]
     : ['quoinutl'];
   const format = call.isGiven('write-out') ? [`--write-out=${call.format}`] : [];
-  const { code, problem } = await call.terminal.run([...program, ...words, ...format], {});
-  if (code === 1 && problem.startsWith('exec'))
-    throw new CommandError(`${problem}: this command requires ${shown}`);
+  const { code, problem, isUnstarted } = await call.terminal.run([...program, ...words, ...format], {});
+  if (isUnstarted) throw new CommandError(`${problem}: this command requires ${shown}`);
   if (code !== 0) throw new CommandError('', code);
 }
 

@@ -57,6 +57,16 @@ test('quoinctl console does not start if it does not trust the certificate', asy
   await doesNotStart(/certificate.*Check --cacert/, `--endpoints=${listen}`, `--cacert=${other.ca}`);
 });
 
+test('quoinctl console does not start without a client certificate or TLS that the member requires', async () => {
+  const authority = await TestAuthority.make('own');
+  const { cert, key } = await authority.issue({});
+  const address = `127.0.0.1:${await freePort()}`;
+  const flags = { 'cert-file': cert, 'key-file': key, 'trusted-ca-file': authority.ca };
+  await using _ = await startServer({ memory: true, listen: `https://${address}`, flags });
+  await doesNotStart(/Check --cacert/, `--endpoints=https://${address}`, `--cacert=${authority.ca}`);
+  await doesNotStart(/the server uses TLS.*Check --cacert/, `--endpoints=http://${address}`);
+});
+
 describe('a console that cannot see', { skip: skipWithoutBrowser }, () => {
   let browser: ConsoleBrowser;
   before(async () => {

@@ -63,7 +63,7 @@ function AccessCheck(props: { readonly access: Access }): JSX.Element {
     () => [question(), props.access] as const,
     async ([asked], signal) => (asked.key === '' ? undefined : call('explain', asked, signal)),
   );
-  const isUnknownUser = () => answer.failure()?.message.endsWith('user name not found');
+  const isUnknownUser = () => answer.failure()?.reason === 'USER_NOT_FOUND';
   const set = (name: string) => (event: { currentTarget: { value: string } }) =>
     go(hrefWith({ [name]: event.currentTarget.value }), true);
   const reason = ({ grant, roles }: NonNullable<ReturnType<typeof answer.value>>): string => {

@@ -63,7 +63,7 @@ function createPlan({ scope, revision, isOneRevision = false }: RestoreProps) {
       if (request.key !== scope.key || request.revision !== revision) await sleep(TYPING_MS);
       if (!isValid()) throw new CallError('other', t('undo.no-revision'));
       return call('planUndo', { ...request, limit: limit() }, signal).catch((error) => {
-        throw /is in the future/.test(error.message) ? new CallError('other', t('undo.future')) : error;
+        throw error.reason === 'FUTURE_REVISION' ? new CallError('other', t('undo.future')) : error;
       });
     },
   );
@@ -211,7 +211,7 @@ function undoCommand(
 
 function withoutPlan(failure: CallError | undefined): string {
   if (failure === undefined) return t('undo.comparing');
-  return failure.message.startsWith('too many keys') ? t('undo.too-large') : '';
+  return failure.reason === 'TOO_MANY_CHANGES' ? t('undo.too-large') : '';
 }
 
 function GoalFields(props: {

@@ -11,10 +11,12 @@ import {
 /** `gone`: the console's own server does not respond. `blocked`: a proxy has rejected the request, with the status in `message`. */
 export class CallError extends Error {
   readonly code: Failure['code'] | 'gone' | 'blocked';
+  readonly reason: Failure['reason'];
 
-  constructor(code: CallError['code'], message: string) {
+  constructor(code: CallError['code'], message: string, reason?: Failure['reason']) {
     super(message);
     this.code = code;
+    this.reason = reason;
   }
 }
 
@@ -89,12 +91,12 @@ async function send<Name extends keyof Calls>(
     throw new CallError('gone', (error as Error).message);
   }
   if (response.ok) return body as ResponseOf<Name>;
-  const { code, message } = (body ?? {}) as Failure;
+  const { code, message, reason } = (body ?? {}) as Failure;
   // After a proxy's 5xx, the request may have been carried out.
   if (!Object.hasOwn(HTTP_STATUS, code))
     throw new CallError(response.status < 500 ? 'blocked' : 'gone', String(response.status));
   if (code === 'session' && used === token()) setToken('');
-  throw new CallError(code, message);
+  throw new CallError(code, message, reason);
 }
 
 export function sleep(ms: number): Promise<void> {

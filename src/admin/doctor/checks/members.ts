@@ -39,8 +39,6 @@ export function checkMembers(facts: Facts): Finding[] {
   return isOutside ? [...findings, internalNames(inside)] : findings;
 }
 
-const UNKNOWN_HOST = /ENOTFOUND|EAI_AGAIN|no such host|failure in name resolution/;
-
 function advertisedEndpoints({ clientUrls, endpoints }: MemberFacts): EndpointFacts[] {
   const advertised = new Set(clientUrls.map(addressKey));
   return endpoints.filter(({ endpoint }) => advertised.has(addressKey(endpoint)));
@@ -56,7 +54,7 @@ function hasInternalName(facts: Facts, member: MemberFacts): boolean {
   return (
     facts.members.length > 1 &&
     isAlive(facts, member) &&
-    endpoints.every(({ problem }) => UNKNOWN_HOST.test(problem)) &&
+    endpoints.every(({ failure }) => failure === 'unknown-host') &&
     endpoints.some(({ endpoint }) => member.peerUrls.some((url) => hostOf(url) === hostOf(endpoint)))
   );
 }

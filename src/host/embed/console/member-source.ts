@@ -1,6 +1,12 @@
 /** The console's source inside a member. Its calls go straight to the member's services. */
 
-import { factsOfViews, offeredLine, type Source, type Users } from '../../../admin/console/index.ts';
+import {
+  factsOfViews,
+  type OwnView,
+  offeredLine,
+  type Source,
+  type Users,
+} from '../../../admin/console/index.ts';
 import { Status } from '../../../base/stdx/index.ts';
 import {
   AUTH_METHODS,
@@ -17,7 +23,7 @@ import {
   type Service,
 } from '../../../clients/client/index.ts';
 import type { ApiContext, LocalCalls } from '../../../member/api/index.ts';
-import { type MemberView, Reason } from '../../../rpc/wire/index.ts';
+import { Reason } from '../../../rpc/wire/index.ts';
 
 /** The member has given up a request that may still be applied. A local call has no connection to lose. */
 const LOST: readonly ErrorReason[] = [
@@ -34,7 +40,7 @@ const CATCH_UP_MS = 1000;
 export interface MemberSourceParts {
   readonly context: ApiContext;
   readonly calls: LocalCalls;
-  readonly members: () => Promise<MemberView[]>;
+  readonly members: () => Promise<OwnView[]>;
 }
 
 export function memberSource(parts: MemberSourceParts): Source {

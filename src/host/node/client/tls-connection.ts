@@ -3,6 +3,7 @@
 import type { Socket } from 'node:net';
 import { connect } from 'node:tls';
 import { MisconfiguredError } from '../../../clients/client/index.ts';
+import { UNTRUSTED } from '../net/failure.ts';
 import { secure } from '../tls/connector.ts';
 import { handshakeErrorText } from '../tls/go-errors.ts';
 import type { TlsSource } from '../tls/reloading-files.ts';
@@ -28,7 +29,8 @@ export async function handshake(socket: Socket, serverName: string, source: TlsS
     return await secure(socket, serverName, source, ['h2']);
   } catch (error) {
     const text = handshakeErrorText(error as Error);
-    throw text.includes('x509:') ? new MisconfiguredError(text) : new Error(text, { cause: error });
+    const isUntrusted = (error as NodeJS.ErrnoException).code === UNTRUSTED;
+    throw isUntrusted ? new MisconfiguredError(text) : new Error(text, { cause: error });
   }
 }
 

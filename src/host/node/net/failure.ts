@@ -9,16 +9,21 @@ const KINDS: Readonly<Record<string, FailureKind>> = {
   ENOTFOUND: 'unknown-host',
   EAI_AGAIN: 'unknown-host',
   ETIMEDOUT: 'silent',
+  EPROTO: 'tls',
   [UNTRUSTED]: 'untrusted',
 };
 
 /** OpenSSL's codes for the alerts with which the other side rejects a certificate. Their prefix depends on its release. */
 const REJECTING_ALERT = /^ERR_SSL_.*ALERT_.*(?:CERTIFICATE|UNKNOWN_CA)/;
 
+function kindOf({ code = '', syscall }: NodeJS.ErrnoException): FailureKind {
+  if (code === 'ENOENT' && syscall === 'connect') return 'no-socket';
+  if (REJECTING_ALERT.test(code)) return 'untrusted';
+  return KINDS[code] ?? (String(code).startsWith('ERR_SSL_') ? 'tls' : 'other');
+}
+
 export function failureOf(error: Error): Failure {
-  const code = String((error as NodeJS.ErrnoException).code);
-  const kind = KINDS[code] ?? (REJECTING_ALERT.test(code) ? 'untrusted' : 'other');
-  return { kind, text: error.message || String(error) };
+  return { kind: kindOf(error), text: error.message || String(error) };
 }
 
 /** TLS cannot reject a certificate after the handshake, so a Quoin member sends Go's text for that in place of a response. */

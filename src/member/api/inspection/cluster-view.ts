@@ -3,7 +3,7 @@
  * their version. Nothing here needs a leader.
  */
 
-import type { Failure, HttpCaller } from '../../../base/platform/index.ts';
+import type { Failure, FailureKind, HttpCaller } from '../../../base/platform/index.ts';
 import { EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.ts';
 import { type MemberCondition, MemberReport, type MemberView } from '../../../rpc/wire/index.ts';
 import { REPORT_HEADER } from '../../lifecycle/index.ts';
@@ -31,9 +31,13 @@ export interface ClusterViewParts {
   readonly refreshHost: () => Promise<void>;
 }
 
+/** The kind of a failure stays within the member, for its console. */
+type PeerView = MemberView & Pick<Outcome, 'failure'>;
+
 interface Outcome {
   /** Empty if the peer responded. */
   readonly problem: string;
+  readonly failure?: FailureKind | undefined;
   readonly report?: MemberReport;
   readonly condition?: MemberCondition | undefined;
 }
@@ -81,7 +85,7 @@ export class ClusterView {
     ];
   }
 
-  async members(): Promise<MemberView[]> {
+  async members(): Promise<PeerView[]> {
     const { member, ownReport, refreshHost } = this.#parts;
     const { cluster } = member.machine;
     for (const id of this.#contacts.keys()) if (cluster.get(id) === undefined) this.#contacts.delete(id);
@@ -99,9 +103,9 @@ export class ClusterView {
       }
       if (contact === undefined)
         return { member: each, reachable: true, problem: '', ageMs: 0, report: ownReport() };
-      const { problem, report, condition } = contact.outcome;
+      const { problem, failure, report, condition } = contact.outcome;
       const ageMs = contact.respondedAt === undefined ? -1 : Math.round(now - contact.respondedAt);
-      return { member: each, reachable: problem === '', problem, ageMs, report, condition };
+      return { member: each, reachable: problem === '', problem, failure, ageMs, report, condition };
     });
   }
 
@@ -141,7 +145,7 @@ export class ClusterView {
   }
 
   #silence(): Outcome {
-    return { problem: `no response in ${this.#waitLimitMs} ms` };
+    return { problem: `no response in ${this.#waitLimitMs} ms`, failure: 'silent' };
   }
 
   #ask(id: bigint, server: string, contact: Contact): void {
@@ -175,7 +179,7 @@ export class ClusterView {
 
 function outcomeOf(id: bigint, isQuoin: boolean, response: WholeResponse | Failure): Outcome {
   if (response === RESPONSE_TOO_LARGE) return { problem: 'its report is too large' };
-  if (isFailure(response)) return { problem: response.text };
+  if (isFailure(response)) return { problem: response.text, failure: response.kind };
   const { status, body, header } = response;
   if (status === 503) {
     const condition = conditionInHeader(header(REPORT_HEADER));

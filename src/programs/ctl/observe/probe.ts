@@ -86,6 +86,7 @@ export class Probe {
       if (!isEtcdError(error)) throw error;
       const state = stateOf(error);
       const failed = { endpoint, ...reached, state, problem: error.message, status: undefined };
+      if (error.reason === 'PERMISSION_DENIED') return { ...failed, failure: 'forbidden' };
       if (state !== 'silent') return failed;
       // A status needs no leader, so a member that has none and still serves its metrics must have failed to
       // authenticate the client.

@@ -8,8 +8,9 @@ import { connect as connectByTls } from 'node:tls';
 import type { CertificateFacts, EndpointFacts } from '../../../admin/doctor/index.ts';
 import type { Endpoint } from '../../../clients/client/index.ts';
 import { dial } from '../../../host/node/net/dial.ts';
+import { failureOf } from '../../../host/node/net/failure.ts';
 
-export type Reached = Pick<EndpointFacts, 'state' | 'problem' | 'certificate'>;
+export type Reached = Pick<EndpointFacts, 'state' | 'problem' | 'failure' | 'certificate'>;
 
 /** The client's connection preface (RFC 9113, section 3.4), with empty settings. */
 const GREETING = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0', 'latin1');
@@ -22,9 +23,8 @@ export async function reach(endpoint: Endpoint, timeoutMs: number): Promise<Reac
   try {
     socket = await dial(endpoint.address, signal);
   } catch (error) {
-    const { name, message } = error as Error;
-    const problem = name === 'TimeoutError' ? `no connection in ${timeoutMs} ms` : message;
-    return { state: 'closed', problem, certificate: undefined };
+    if (error !== signal.reason) return failed('closed', error as Error);
+    return { state: 'closed', problem: `no connection in ${timeoutMs} ms`, certificate: undefined };
   }
   const silence = new Promise<Reached>((resolve) => {
     const problem = `no response in ${timeoutMs} ms`;
@@ -36,6 +36,11 @@ export async function reach(endpoint: Endpoint, timeoutMs: number): Promise<Reac
   } finally {
     socket.destroy();
   }
+}
+
+function failed(state: Reached['state'], error: Error): Reached {
+  const { kind, text } = failureOf(error);
+  return { state, problem: text, failure: kind, certificate: undefined };
 }
 
 function greet(socket: Socket): Promise<Reached> {
@@ -61,9 +66,7 @@ function shakeHands(socket: Socket, { name, address }: Endpoint): Promise<Reache
       ALPNProtocols: ['h2'],
       rejectUnauthorized: false,
     });
-    secured.once('error', ({ message }) =>
-      resolve({ state: 'refused', problem: message, certificate: undefined }),
-    );
+    secured.once('error', (error) => resolve(failed('refused', error)));
     secured.once('secureConnect', () => {
       // `getPeerX509Certificate()` would leak the rest of the chain.
       const { valid_from: validFrom, valid_to: validTo } = secured.getPeerCertificate();

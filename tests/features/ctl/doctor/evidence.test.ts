@@ -10,21 +10,25 @@ import { endpointWith, factsOf, memberWith, metricsWith, silentMember, statusWit
 
 const survivor = memberWith(1, { status: statusWith(1n, { leader: 0n }) });
 
-function missing(state: EndpointFacts['state'], problem: string): (id: number) => MemberFacts {
+function missing(
+  state: EndpointFacts['state'],
+  problem: string,
+  failure?: EndpointFacts['failure'],
+): (id: number) => MemberFacts {
   return (id) => ({
     ...silentMember(id),
-    endpoints: [endpointWith(`http://10.0.0.${id}:2379`, { state, problem })],
+    endpoints: [endpointWith(`http://10.0.0.${id}:2379`, { state, problem, failure })],
   });
 }
-const down = missing('closed', 'connect ECONNREFUSED');
+const down = missing('closed', 'connect ECONNREFUSED', 'refused');
 const dropped = missing('closed', 'no connection in 1000 ms');
 const denied = missing('denied', 'etcdserver: user name is empty');
-const untrusted = missing('refused', 'unable to verify the first certificate');
+const untrusted = missing('refused', 'unable to verify the first certificate', 'untrusted');
 
 /** A member on another host that advertises the default client URL. */
 function local(id: number): MemberFacts {
   const url = 'http://localhost:2379';
-  const endpoints = [endpointWith(url, { state: 'closed', problem: 'connect ECONNREFUSED' })];
+  const endpoints = [endpointWith(url, { state: 'closed', failure: 'refused' })];
   return { ...silentMember(id), clientUrls: [url], endpoints };
 }
 const onThisHost = (id: number): MemberFacts => ({ ...local(id), peerUrls: [`http://127.0.0.1:238${id}`] });

@@ -85,7 +85,10 @@ export function silentMember(id: number, state: EndpointFacts['state'] = 'closed
     hash: undefined,
   };
   const problem = 'connect ECONNREFUSED';
-  return memberWith(id, { ...unknown, endpoints: [endpointWith(url, { state, problem })] });
+  return memberWith(id, {
+    ...unknown,
+    endpoints: [endpointWith(url, { state, problem, failure: 'refused' })],
+  });
 }
 
 export function factsOf(members: readonly MemberFacts[], changes: Partial<Facts> = {}): Facts {
