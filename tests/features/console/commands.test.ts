@@ -215,6 +215,10 @@ describe('offered commands', { skip: skipWithoutBrowser }, () => {
     await step(`role-${role}`, 'Revoke prefix -a/');
     await step(`user-${user}`, `Revoke ${role}`);
     assert.deepEqual([(await auth.userGet({ name: user })).roles, await granted()], [[], []]);
+    await press(page.getByTestId(`role-${role}`), 'Grant permission…');
+    await press(sheet(), 'All keys');
+    await paste();
+    assert.deepEqual(await granted(), ['\0 \0']);
     await step(`user-${user}`, 'Delete…');
     await step(`role-${role}`, 'Delete…');
     assert.deepEqual(

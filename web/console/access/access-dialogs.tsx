@@ -11,7 +11,7 @@ import {
 } from '../../../src/admin/console/protocol.ts';
 import { More } from '../parts/more.tsx';
 import { Confirm } from '../parts/sheet.tsx';
-import { Choice, commandLine, rangeText } from '../parts/small.tsx';
+import { Choice, commandLine, prefixFlags, rangeText } from '../parts/small.tsx';
 import { call } from '../shell/api.ts';
 import { cluster } from '../shell/live.ts';
 import { safe } from '../texts/format.ts';
@@ -254,7 +254,7 @@ export function GrantPermission(props: Shared & { readonly role: string }): JSX.
           ? commandLine(
               'role grant-permission',
               [props.role, permission(), key()],
-              kind() === 'key' ? '' : '--prefix',
+              kind() === 'key' ? '' : prefixFlags(key()),
             )
           : ''
       }

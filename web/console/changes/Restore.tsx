@@ -7,7 +7,7 @@ import { Consent } from '../keys/long-work.tsx';
 import { createLimit } from '../parts/more.tsx';
 import { NumberInput } from '../parts/NumberInput.tsx';
 import { Confirm, openSheet } from '../parts/sheet.tsx';
-import { commandLine, Problem } from '../parts/small.tsx';
+import { commandLine, Problem, prefixFlags } from '../parts/small.tsx';
 import { CallError, call, sleep } from '../shell/api.ts';
 import { cluster } from '../shell/live.ts';
 import { load } from '../shell/load.ts';
@@ -206,7 +206,7 @@ function undoCommand(
   const flags = `${to}${detach ? ' --gone-leases=detach' : ''}`;
   return isAllKeys
     ? commandLine('undo', [], flags)
-    : commandLine('undo', [key], `${isPrefix ? '--prefix ' : ''}${flags}`);
+    : commandLine('undo', [key], `${isPrefix ? `${prefixFlags(key)} ` : ''}${flags}`);
 }
 
 function withoutPlan(failure: CallError | undefined): string {

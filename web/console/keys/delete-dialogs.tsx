@@ -5,7 +5,7 @@ import { createSignal, Show } from 'solid-js';
 import type { Entry } from '../../../src/admin/console/protocol.ts';
 import { createLimit, More } from '../parts/more.tsx';
 import { Confirm, openSheet, Sheet } from '../parts/sheet.tsx';
-import { Command, commandLine, Problem, Prose } from '../parts/small.tsx';
+import { Command, commandLine, Problem, Prose, prefixFlags } from '../parts/small.tsx';
 import { call } from '../shell/api.ts';
 import { cluster } from '../shell/live.ts';
 import { load } from '../shell/load.ts';
@@ -102,7 +102,7 @@ export function DeletePrefix({
         keys: doomed.value() ? keyCount(doomed.value()!.total) : '…',
         prefix: safe(prefix),
       })}
-      command={isKnown() ? commandLine('del', [prefix], '--prefix') : undefined}
+      command={isKnown() ? commandLine('del', [prefix], prefixFlags(prefix)) : undefined}
       button={t(isBusy ? 'delete.anyway' : 'delete.button')}
       isDangerous
       isReady={Boolean(doomed.value()?.total)}
@@ -160,7 +160,10 @@ function WayBack(props: {
     <Sheet title={props.done}>
       <p>{t('delete.way-back')}</p>
       <Command
-        line={commandLine('undo', [props.prefix], `--prefix ${flags}`) || commandLine('undo', [], flags)}
+        line={
+          commandLine('undo', [props.prefix], `${prefixFlags(props.prefix)} ${flags}`) ||
+          commandLine('undo', [], flags)
+        }
       />
     </Sheet>
   );

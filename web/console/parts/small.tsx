@@ -23,6 +23,9 @@ export function commandLine(command: string, operands: readonly string[] = [], f
   return [cluster().program, command, ...rest].filter((word) => word !== '').join(' ');
 }
 
+/** A command that changes all keys asks for `--all`. */
+export const prefixFlags = (prefix: string): string => (prefix === '' ? '--prefix --all' : '--prefix');
+
 /** Shows nothing for an empty line. */
 export function Command(props: { readonly line: string }): JSX.Element {
   let code!: HTMLElement;
