@@ -7,7 +7,7 @@
  */
 export { type RecentAction, recentActions } from './actions.ts';
 export { restoreFaultOf } from './checks/backup.ts';
-export { checkCertificateDemands } from './checks/certificate-demands.ts';
+export { checkCertificateDemands, mayHideCertificateDemand } from './checks/certificate-demands.ts';
 export { checkStalls, isDiskStalled, recentSyncSeconds, repairShortage } from './checks/disks.ts';
 export { checkHashes } from './checks/hashes.ts';
 export { checkLinks } from './checks/links.ts';

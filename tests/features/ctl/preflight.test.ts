@@ -66,6 +66,19 @@ test('a demand for certificates without TLS blocks, and is a warning if the list
   assert.equal(verdictOf({}, { metrics, clientUrls: ['https://a:1'] }), 'passes');
 });
 
+test('a side without TLS has a caveat while its demand for certificates cannot be seen', () => {
+  const caveatOf = (changes: Partial<MemberFacts>): string | undefined => {
+    const { warnings, blockers } = assess(factsOf([memberWith(1, changes)]), undefined);
+    assert.deepEqual(blockers, []);
+    return warnings.find(({ code }) => code === 'cert-auth-unknown')?.message;
+  };
+  const [clientUrls, peerUrls] = [['https://a:1'], ['https://a:2']];
+  assert.match(caveatOf({})!, /ETCD_CLIENT_CERT_AUTH and ETCD_PEER_CLIENT_CERT_AUTH/);
+  assert.ok(caveatOf({ clientUrls }) && caveatOf({ peerUrls }));
+  assert.equal(caveatOf({ clientUrls, peerUrls }), undefined);
+  assert.equal(caveatOf({ clientUrls, flags: new Map([['peer-client-cert-auth', 'false']]) }), undefined);
+});
+
 test('flags and gates without an effect are listed, and unknown ones block', () => {
   const flags = new Map([
     ['raft-read-timeout', '9s'],

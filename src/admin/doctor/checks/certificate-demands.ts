@@ -31,7 +31,6 @@ const SIDES: readonly Side[] = [
 
 /** `certain` if the command line shows the listen URLs. Otherwise the member may have one with TLS that it does not advertise. */
 function lackOfTls(member: MemberFacts, side: Side): 'certain' | 'likely' | undefined {
-  if (!/^(1|t|true)$/i.test(settingOf(member, side.flag) ?? '')) return undefined;
   const flags = member.flags?.has('config-file') ? undefined : member.flags;
   const isCertain = flags?.has(side.listenFlags[0]) === true;
   const listened = side.listenFlags.flatMap((name) => flags?.get(name)?.split(',') ?? []);
@@ -40,10 +39,22 @@ function lackOfTls(member: MemberFacts, side: Side): 'certain' | 'likely' | unde
   return isCertain ? 'certain' : 'likely';
 }
 
+function demandsCertificates(member: MemberFacts, side: Side): boolean {
+  return /^(1|t|true)$/i.test(settingOf(member, side.flag) ?? '');
+}
+
+/** True if an etcd member has a side without TLS, for which a variable or a file may demand certificates unseen. */
+export function mayHideCertificateDemand(member: MemberFacts): boolean {
+  const flags = member.flags?.has('config-file') ? undefined : member.flags;
+  return SIDES.some((side) => !flags?.has(side.flag) && lackOfTls(member, side) !== undefined);
+}
+
 export function checkCertificateDemands({ members }: Facts): Finding[] {
   return SIDES.flatMap((side) =>
     (['certain', 'likely'] as const).flatMap((lack): Finding[] => {
-      const subjects = members.filter((member) => lackOfTls(member, side) === lack).map(nameOf);
+      const subjects = members
+        .filter((member) => demandsCertificates(member, side) && lackOfTls(member, side) === lack)
+        .map(nameOf);
       if (subjects.length === 0) return [];
       const isCertain = lack === 'certain';
       return [

@@ -8,6 +8,7 @@ import {
   isQuoin,
   leaderOf,
   type MemberFacts,
+  mayHideCertificateDemand,
   nameOf,
   quotaOf,
   votersOf,
@@ -55,6 +56,7 @@ export function assess(facts: Facts, v2KeyCount: number | undefined): PreflightR
       ...v2Keys(v2KeyCount),
       ...space.warnings,
       ...certificateDemands(facts, 'warning'),
+      ...hiddenDemands(facts),
       ...ignoredSettings(facts),
       ...gaps(facts),
     ],
@@ -165,6 +167,19 @@ function certificateDemands(facts: Facts, severity: 'error' | 'warning'): Remark
       code,
       message: `${subjects.join(', ')}: ${problem}. ${reason} ${remedy}`,
     }));
+}
+
+function hiddenDemands({ members }: Facts): Remark[] {
+  const names = members
+    .filter((member) => member.status !== undefined && !isQuoin(member) && mayHideCertificateDemand(member))
+    .map(nameOf);
+  if (names.length === 0) return [];
+  return [
+    {
+      code: 'cert-auth-unknown',
+      message: `${names.join(', ')}: the client URLs or the peer URLs have no TLS. Quoin does not start if client-cert-auth or peer-client-cert-auth is set for such a side. Variables and files cannot be read remotely, so look for ETCD_CLIENT_CERT_AUTH and ETCD_PEER_CLIENT_CERT_AUTH, and in the --config-file. Remove the setting for a side without TLS.`,
+    },
+  ];
 }
 
 function redundancy(facts: Facts): Remark[] {
