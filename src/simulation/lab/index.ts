@@ -75,6 +75,7 @@ export type {
   OperationStepView,
   OperationView,
 } from './view/operation-view.ts';
+export { refusalKindOf } from './view/refusal.ts';
 export {
   type CutView,
   INVARIANT_NAMES,

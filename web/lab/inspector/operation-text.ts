@@ -1,5 +1,10 @@
 /** A client's request in words. */
-import type { OperationKind, OperationStepName, OperationView } from '../../../src/simulation/lab/index.ts';
+import {
+  type OperationKind,
+  type OperationStepName,
+  type OperationView,
+  refusalKindOf,
+} from '../../../src/simulation/lab/index.ts';
 import { type TextKey, t } from '../i18n/index.ts';
 
 const NAMES: Readonly<Record<OperationKind, TextKey>> = {
@@ -15,20 +20,10 @@ export function operationText(operation: OperationView): string {
   return t(NAMES[operation.kind], { key: operation.key, value: operation.value });
 }
 
-/** The errors that a client of the Lab can get, by a part of their text, and their names in the Lab's texts. */
-const REFUSALS = [
-  ['unavailable', 'down'],
-  ['server stopped', 'down'],
-  ['timed out', 'timeout'],
-  ['deadline exceeded', 'timeout'],
-  ['no leader', 'no-leader'],
-  ['leader changed', 'leader-changed'],
-  ['has been compacted', 'compacted'],
-  ['for learner', 'learner'],
-] as const;
+const EXPLAINED = ['down', 'timeout', 'no-leader', 'compacted', 'learner'] as const;
 
 const refusalOf = ({ result }: OperationView) =>
-  REFUSALS.find(([part]) => result.includes(part))?.[1] ?? 'other';
+  EXPLAINED.find((each) => each === refusalKindOf(result)) ?? 'other';
 
 /** The outcome in a few words. A value that was read stays as it is. */
 export function resultText(operation: OperationView): string {

@@ -1,18 +1,11 @@
 /** Explains why a change of the members or the leader failed. */
-import { MEMBERS_MAX } from '../../../src/simulation/lab/index.ts';
+import { MEMBERS_MAX, refusalKindOf } from '../../../src/simulation/lab/index.ts';
 import { t } from '../i18n/index.ts';
 
-const REASONS = [
-  [/too many learner/, 'learners'],
-  [/too many machines/, 'machines'],
-  [/in sync with leader/, 'behind'],
-  [/only promote a learner/, 'voter'],
-  [/member not found/, 'not-found'],
-  [/no leader/, 'no-leader'],
-  [/timed out|deadline exceeded|leader changed|server stopped/, 'unknown'],
-] as const;
+const EXPLAINED = ['learners', 'machines', 'behind', 'voter', 'not-found', 'no-leader'] as const;
 
 export function refusedChangeText(error: string): string {
-  const reason = REASONS.find(([pattern]) => pattern.test(error))?.[1] ?? 'other';
-  return t(`change.${reason}`, { error, count: MEMBERS_MAX });
+  const kind = refusalKindOf(error);
+  if (kind === 'timeout' || kind === 'down') return t('change.unknown');
+  return t(`change.${EXPLAINED.find((each) => each === kind) ?? 'other'}`, { error, count: MEMBERS_MAX });
 }

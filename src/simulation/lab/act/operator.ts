@@ -11,6 +11,7 @@ import {
 } from '../../../rpc/wire/index.ts';
 import { encodeMemberJson } from '../../../store/formats/index.ts';
 import { foundingStart, joiningStart, type SimHost } from '../../sim/index.ts';
+import { TOO_MANY_MACHINES } from '../view/refusal.ts';
 import type { LabWorld } from '../world/lab-world.ts';
 
 const PATHS = {
@@ -56,7 +57,7 @@ export class Operator {
     if (via.state !== 'up') return;
     const host = this.#world.addHost();
     if (host === undefined) {
-      this.refusal = 'too many machines';
+      this.refusal = TOO_MANY_MACHINES;
       return;
     }
     const url = this.#name(host);

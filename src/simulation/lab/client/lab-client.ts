@@ -22,6 +22,7 @@ import {
 import type { SimHost } from '../../sim/index.ts';
 import { Violation } from '../../sim/index.ts';
 import { OPERATIONS_MAX } from '../limits.ts';
+import { MACHINE_DOWN } from '../view/refusal.ts';
 import { shownText } from '../view/text.ts';
 import { Consistency, type Floor } from './consistency.ts';
 import type { Moment, OpenOperation, OperationRequest } from './open-operation.ts';
@@ -70,7 +71,7 @@ export class LabClient {
       operation.end(status, result, now());
       log.ended(operation);
     };
-    if (host.state !== 'up') return settle('refused', 'unavailable');
+    if (host.state !== 'up') return settle('refused', MACHINE_DOWN);
     const floor = this.#consistency.floorOf(request.key);
     if (request.kind === 'delete') this.#consistency.noteDeletion(request.key);
     operation.reach('received', now());

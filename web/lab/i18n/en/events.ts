@@ -113,8 +113,6 @@ export const eventTexts = {
     'No majority answered in time. A write may still take effect, so the client must look.',
   'refusal.no-leader': 'no leader',
   'refusal.no-leader-meaning': 'The member knows no leader, so it did not accept the request.',
-  'refusal.leader-changed': 'leader changed',
-  'refusal.leader-changed-meaning': 'The leader changed during the read. The client can ask again.',
   'refusal.compacted': 'already compacted',
   'refusal.compacted-meaning': 'The history is already compacted up to this revision.',
   'refusal.learner': 'only a learner',

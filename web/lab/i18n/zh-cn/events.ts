@@ -107,8 +107,6 @@ export const eventTexts: Record<keyof typeof english, string> = {
   'refusal.timeout-meaning': '多数派没有及时响应。写入仍可能生效，客户端需要自己确认。',
   'refusal.no-leader': '没有领导者',
   'refusal.no-leader-meaning': '该成员不知道谁是领导者，所以没有接受请求。',
-  'refusal.leader-changed': '领导者变了',
-  'refusal.leader-changed-meaning': '读取期间领导者变了，客户端可以再问一次。',
   'refusal.compacted': '已经压缩过',
   'refusal.compacted-meaning': '历史已经压缩到这个修订版本了。',
   'refusal.learner': '只是学习者',
