@@ -55,11 +55,11 @@ test('both warn if a repair would not fit', () => {
 
 test("the preflight says whether etcd's alert on the file may fire, and which disk a repair needs", () => {
   const tight = assess(cluster(0.8, ETCD), undefined);
-  assert.deepEqual([tight.blockers, codesOf(tight.warnings)], [[], ['size-alert']]);
+  assert.deepEqual([tight.blockers, codesOf(tight.warnings)], [[], ['size-alert', 'cert-auth-unknown']]);
   assert.match(tight.warnings[0]!.message, /may fire although.*1\.2 GB.*QuoinQuotaNearlyUsed/);
   const { warnings, needs } = assess(cluster(0.6, ETCD), undefined);
   const text = needs.map(({ message }) => message).join(' ');
-  assert.deepEqual(warnings, []);
+  assert.deepEqual(codesOf(warnings), ['cert-auth-unknown']);
   assert.match(
     text,
     /3\.7 GB with the present data, and 5\.5 GB with a full quota.*stay quiet.*QuoinQuotaNearlyUsed/,
