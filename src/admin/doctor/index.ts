@@ -18,7 +18,7 @@ export { voicesOf } from './conditions.ts';
 export { detoursOf, isIndispensableRelay, storingVotersOf, votersWithout } from './detours.ts';
 export { diagnose, notesOf } from './diagnose.ts';
 export { mayOverfillEtcd, quotaForEtcd } from './etcd-quota.ts';
-export { mayBeCutOff, type Rejection, rejectionAt, rejectionBy, rejectionOf } from './evidence.ts';
+export { mayBeCutOff, type Rejection, rejectionBy, rejectionOf } from './evidence.ts';
 export {
   alarmed,
   type CertificateFacts,

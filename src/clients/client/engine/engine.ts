@@ -136,11 +136,12 @@ export class Engine implements CallHost {
 
   unreachableError(link?: Link, ending = ''): EtcdError {
     const problems = link === undefined ? this.links.problems : `${link.endpoint.name}: ${link.problem}`;
-    const cause = (link ?? this.links.all.find((each) => each.misconfiguration))?.misconfiguration;
     return new EtcdError(
       Status.UNAVAILABLE,
       `no endpoint can be reached: ${withoutPasswords(problems)}${ending}`,
-      { reason: 'UNREACHABLE', cause },
+      {
+        reason: 'UNREACHABLE',
+      },
     );
   }
 

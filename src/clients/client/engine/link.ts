@@ -39,8 +39,6 @@ export class Link {
   restsUntil = 0;
   /** Why there is no connection, as last seen. */
   problem = 'not connected yet';
-  /** Why the last attempt failed, if waiting does not solve it. */
-  misconfiguration: MisconfiguredError | undefined;
   /** The last attempt failed in a way that waiting does not solve. Reset when the next attempt is due. */
   isMisconfigured = false;
   readonly #ports: ClientPorts;
@@ -179,7 +177,6 @@ export class Link {
       return;
     }
     this.#failures = 0;
-    this.misconfiguration = undefined;
     this.restsUntil = 0;
     if (this.#connection !== undefined) this.#draining.push(this.#connection);
     this.#draining = this.#draining.filter(({ closed }) => !closed);
@@ -191,8 +188,7 @@ export class Link {
     this.problem = error.message;
     if (this.#closed) return;
     this.#failures++;
-    this.misconfiguration = error instanceof MisconfiguredError ? error : undefined;
-    this.isMisconfigured = this.misconfiguration !== undefined;
+    this.isMisconfigured = error instanceof MisconfiguredError;
     const limitMs = this.isMisconfigured ? MISCONFIGURED_REDIAL_MS_MAX : REDIAL_MS_MAX;
     const pauseMs = Math.min(limitMs, REDIAL_MS_MIN * 2 ** (this.#failures - 1));
     this.#redial = this.#clock.setTimer(pauseMs * (0.5 + this.#ports.random.float()), () => {

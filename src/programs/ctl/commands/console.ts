@@ -70,8 +70,8 @@ export const consoleCommand: Command = {
 
 async function sourceOf(call: Call): Promise<Source> {
   const { rpc } = await call.connect();
+  await checkAtStart(call, rpc);
   const probe = await openProbe(call, PROBE_TIMEOUT_MS);
-  await checkAtStart(call, rpc, probe);
   const observations = new Observations(probe, await call.endpoints(false), () => standingOf(rpc));
   const settings = await connectionSettings(call);
   return {

@@ -1,44 +1,35 @@
 /** The authentication of `quoinctl console`, which stays valid as long as the tool runs. */
 import { X509Certificate } from 'node:crypto';
-import { rejectionAt } from '../../../admin/doctor/index.ts';
-import { hasReason, MisconfiguredError, type Rpcs } from '../../../clients/client/index.ts';
+import { hasReason, type Rpcs } from '../../../clients/client/index.ts';
 import { readTlsFile } from '../../../host/node/tls/reloading-files.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import type { Call } from '../command.ts';
 import { isEtcdError } from '../failures.ts';
-import type { Probe } from '../observe/probe.ts';
 import type { Standing } from './observations.ts';
 
 const EXIT_BAD_CONNECTION = 2;
 /** The console also starts while the cluster is down, so it does not wait for long. */
 const START_TIMEOUT_MS = 4000;
+/** The client reports a failed connection only as text, which may be the server's own. */
+const TLS_PROBLEM = /certificate|SSL routines|the server (uses|does not use) TLS/i;
 
 function isRejected(error: unknown): error is Error {
   return isEtcdError(error) && ['AUTH_FAILED', 'USER_EMPTY', 'INVALID_AUTH_TOKEN'].includes(error.reason);
 }
 
-/** The client cannot tell why a server closes a connection after the handshake. */
-async function failsTls(call: Call, probe: Probe): Promise<boolean> {
-  const found = await Promise.all((await call.endpoints(false)).map((endpoint) => probe.look(endpoint)));
-  return found.some((each) => rejectionAt(each)?.kind === 'certificate');
-}
-
 /** Fails if the cluster rejects the credentials or TLS fails, and warns if the cluster does not respond. */
-export async function checkAtStart(call: Call, rpc: Rpcs, probe: Probe): Promise<void> {
+export async function checkAtStart(call: Call, rpc: Rpcs): Promise<void> {
   try {
     const request = { key: Uint8Array.of(0), countOnly: true, serializable: true };
     await rpc.kv.range(request, { requireLeader: false, timeoutMs: START_TIMEOUT_MS });
   } catch (error) {
     if (!isEtcdError(error)) throw error;
-    const { reason, message, cause } = error;
+    const { reason, message } = error;
     if (reason === 'PERMISSION_DENIED') return;
     if (isRejected(error))
       throw new CommandError(`${message}. Give valid credentials with --user.`, EXIT_BAD_CONNECTION);
-    if (cause instanceof MisconfiguredError || (reason === 'UNREACHABLE' && (await failsTls(call, probe))))
-      throw new CommandError(
-        `${message}. Check --cacert, --cert, --key and --endpoints.`,
-        EXIT_BAD_CONNECTION,
-      );
+    if (TLS_PROBLEM.test(message))
+      throw new CommandError(`${message}. Check --cacert, --cert and --key.`, EXIT_BAD_CONNECTION);
     call.terminal.note(`warning: the connection and the credentials could not be checked: ${message}`);
   }
 }

@@ -27,11 +27,7 @@ const inContainer = (member: MemberFacts, peerHost = member.name): MemberFacts =
   clientUrls: [`http://${member.name}:2379`],
   endpoints: [
     endpointWith(`127.0.0.1:${member.id}2379`, { status: member.status! }),
-    endpointWith(`http://${member.name}:2379`, {
-      state: 'closed',
-      problem: 'ENOTFOUND',
-      failure: 'unknown-host',
-    }),
+    endpointWith(`http://${member.name}:2379`, { state: 'closed', failure: 'unknown-host' }),
   ],
 });
 const withStatus = (changes: Parameters<typeof statusWith>[1]): Facts =>
@@ -173,11 +169,7 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
       clientUrls: ['http://c.wrong:2379'],
       endpoints: [
         endpointWith('c:2379', { status: c.status! }),
-        endpointWith('http://c.wrong:2379', {
-          state: 'closed',
-          problem: 'ENOTFOUND',
-          failure: 'unknown-host',
-        }),
+        endpointWith('http://c.wrong:2379', { state: 'closed', problem: 'ENOTFOUND' }),
       ],
     }),
     'advertised-url-wrong',
@@ -234,11 +226,7 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
   ],
   [
     'an endpoint that is nobody',
-    factsOf([a, b, c], {
-      endpoints: [
-        endpointWith('old:2379', { state: 'closed', problem: 'ENOTFOUND', failure: 'unknown-host' }),
-      ],
-    }),
+    factsOf([a, b, c], { endpoints: [endpointWith('old:2379', { state: 'closed', problem: 'ENOTFOUND' })] }),
     'endpoint-unreachable',
   ],
   [
