@@ -61,7 +61,6 @@ export { lockService } from './v3/concurrency/lock.ts';
 export type { ApiContext } from './v3/context.ts';
 export { kvService } from './v3/kv/kv.ts';
 export { rateLimited } from './v3/kv/rate-limited.ts';
-export { LeaderMonitor } from './v3/leader-monitor.ts';
 export { leaseService } from './v3/lease/lease.ts';
 export { healthService } from './v3/maintenance/health.ts';
 export { maintenanceService } from './v3/maintenance/maintenance.ts';

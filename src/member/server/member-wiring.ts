@@ -117,19 +117,20 @@ export class MemberWiring {
     );
     this.locks = new AbandonedLocks(parts);
     this.stalls = new DiskStalls(options, { ...given, ...this });
-    if (options.waitsForTimeouts !== true)
-      this.failover = new Failover(options, {
-        ...parts,
-        stalls: this.stalls,
-        locks: this.locks,
-        reads: this.reads,
-      });
-    this.abandoned = new AbandonedRequests(clock, requestTimeoutFor(options.electionMs));
     this.contact = new LeaderContact(options, {
       ...parts,
       reads: this.reads,
       sleptTicks: () => this.ticker.sleptTicks,
     });
+    if (options.waitsForTimeouts !== true)
+      this.failover = new Failover(options, {
+        ...parts,
+        contact: this.contact,
+        stalls: this.stalls,
+        locks: this.locks,
+        reads: this.reads,
+      });
+    this.abandoned = new AbandonedRequests(clock, requestTimeoutFor(options.electionMs));
     this.turningAway = this.#newTurningAway(options, given);
     this.stalledLeader = this.#newStalledLeader(options, given);
     this.ticker = this.#newTicker(options, given, member);
@@ -169,7 +170,16 @@ export class MemberWiring {
       this.snapshots.isReceiving || this.maintenance.defragmenter.holdsWrites;
     const isMixed = (): boolean =>
       parts.machine.cluster.list().some(({ id }) => parts.network?.failover?.letsCallsTimeOut?.(id));
-    return new TurningAway(electionMs, { ...parts, ...this, isMaintained, isMixed });
+    const isLearner = (): boolean => this.roster.isLearner;
+    const expectsLeader = (): boolean => this.failover?.expectsLeader === true;
+    return new TurningAway(electionMs, {
+      ...parts,
+      ...this,
+      isMaintained,
+      isMixed,
+      isLearner,
+      expectsLeader,
+    });
   }
 
   #newStalledLeader({ electionMs }: MemberOptions, parts: MemberParts): StalledLeader {

@@ -125,6 +125,11 @@ export class Member {
     return this.#parts.failover?.expectsLeader === true;
   }
 
+  /** See {@link LeaderContact.leaderlessElections}. */
+  get leaderlessElections(): number {
+    return this.#parts.contact.leaderlessElections;
+  }
+
   /** True while it holds new writes back, because it has not heard from its leader, or as the leader from a majority. */
   get isOutOfContact(): boolean {
     return this.#parts.contact.isOverdue;
@@ -389,7 +394,7 @@ export class Member {
     if (this.isReady) this.storageChecks.tick();
     writer.sealWhenIdle();
     if (this.#node.hasUpdate()) this.#process();
-    failover?.tick(now, count, lateMs);
+    failover?.tick(now, lateMs);
     batcher.flush();
   }
 

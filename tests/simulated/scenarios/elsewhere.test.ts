@@ -130,6 +130,20 @@ scenario(
   },
 );
 
+scenario('the open streams of other clients end after a while if they require a leader', async (cluster) => {
+  const { follower, cutOff } = await launch(cluster);
+  const open = (fields: Record<string, string>) =>
+    [WATCH, RENEW, OBSERVE].map((request) => send(follower, request, { ...OTHER, ...fields }));
+  const streams = [...open(LEADER), ...open({})];
+  await cluster.sleep(500);
+  cutOff(follower);
+  await cluster.until(() => !follower.process!.member.hasLeader);
+  await cluster.sleep(2000);
+  assert.deepEqual(new Set(statesOf(streams)), new Set(['open']));
+  await cluster.sleep(1000);
+  assert.deepEqual(statesOf(streams), [NO_LEADER, NO_LEADER, NO_LEADER, 'open', 'open', 'open']);
+});
+
 scenario('the login before such a watch is sent away for as long as the watch', async (cluster) => {
   const { follower, cutOff } = await launch(cluster);
   cutOff(follower);

@@ -78,18 +78,3 @@ export const RESPONSE_BYTES_MAX = 2 ** 31 - 1;
 
 /** A slow range is reported with this much of its first key. */
 export const SHOWN_KEY_BYTES_MAX = 128;
-
-/**
- * etcd's Go client gives up after 100 attempts. So a member that is cut off delays a refusal by this share of the call's remaining
- * time, up to this limit. The attempts then last until the deadline, or for almost a minute.
- */
-export const REFUSAL_DELAY_SHARE = 1 / 25;
-export const REFUSAL_DELAY_MS_MAX = 500;
-/** A read that has more time than that is delayed by this share of the outage so far, up to the default request timeout. */
-export const PATIENT_CALL_MS = 60_000;
-export const PATIENT_DELAY_SHARE = 1 / 10;
-export const PATIENT_DELAY_MS_MAX = 7000;
-/** A call that needs a hung disk has waited for a second already, so its delay is shorter. The attempts last for about 25 s. */
-export const HUNG_DISK_DELAY_MS_MAX = 250;
-/** The attempts to open a stream are not limited, so this delay only prevents a busy loop. */
-export const STREAM_REFUSAL_DELAY_MS = 100;

@@ -90,9 +90,12 @@ export class OpenEndedCalls {
     this.#end([...this.#calls.keys()], () => Reason.STOPPED);
   }
 
-  /** Ends the open calls that match. */
-  endEach(matches: (call: ServerCall) => boolean, refusal: () => Refusal): void {
-    this.#end([...this.#calls].filter(matches), refusal);
+  /** Ends the open calls for which there is an error. */
+  endEach(refusalOf: (call: ServerCall) => Refusal | undefined): void {
+    for (const call of [...this.#calls]) {
+      const refusal = call.finished ? undefined : refusalOf(call);
+      if (refusal !== undefined) this.#end([call], () => refusal);
+    }
   }
 
   /** Forgets some of the calls that have finished. */

@@ -142,10 +142,12 @@ function waitForTurn(
       const { code, message } = overloaded(refusals, 'write-queue');
       shares.noteRefused(share);
       waiter.finish(code, message);
-    } else if (member.turningAway.refuses(call)) {
-      const { code, message } = member.turningAway.refusal();
-      waiter.finish(code, message);
-    } else member.propose(kind, buf, start, end, waiter, caller);
+      return;
+    }
+    const { turningAway } = member;
+    const refusal = turningAway.isOn ? turningAway.refusalOf(call, 'other', 'queued') : undefined;
+    if (refusal === undefined) member.propose(kind, buf, start, end, waiter, caller);
+    else waiter.finish(refusal.code, refusal.message);
   };
   member.turningAway.waiting.add(call);
   writes.wait(share, { call, requestBytes: end - start, deadline: member.abandoned.deadlineOf(call), run });

@@ -8,8 +8,8 @@ import { TurningAway, type TurningAwayParts } from '../../server/away/turning-aw
 import { whenTokenKnown } from './auth/credentials.ts';
 import { type ApiContext, admit, refuse } from './context.ts';
 import { KEEP_ALIVE, OBSERVE, type OpenEndedCalls, WATCH } from './open-ended-calls.ts';
-import { endCallsWhenTurningAway, isTurnedAway, leavesStalledDisk, turningAway } from './turning-away.ts';
-import { refuseForHungDisk } from './wait-for-disk.ts';
+import { endCallsWhenTurningAway, isTurnedAway, turningAway } from './turning-away.ts';
+import { hungLoadRefusal, refuseForHungDisk } from './wait-for-disk.ts';
 
 const LEGEND = `What a call gets from a member that cannot serve. The election timeout is 1 s.
 
@@ -95,11 +95,15 @@ function setUp(state: State) {
   const clock = { setTimer: (ms: number, run: () => void) => time.timers.push([time.now + ms, run]) };
   const member = { expectsLeader: false, ...state, hasLeader: true, turningAway: turning, clock };
   const context = {
-    ...{ member, machine: { auth: { enabled: true } }, traffic: { refusals } },
+    ...{
+      member,
+      machine: { auth: { enabled: true }, confState: { voters: [1n, 2n, 3n] } },
+      traffic: { refusals },
+    },
     logins: { known() {}, isAhead: () => true, identify() {} },
   } as unknown as ApiContext;
-  const endEach: OpenEndedCalls['endEach'] = (matches, refusal) =>
-    calls.open.filter(matches).map((call) => end(call, refusal()));
+  const endEach: OpenEndedCalls['endEach'] = (refusalOf) =>
+    calls.open.map((call) => end(call, refusalOf(call)));
   endCallsWhenTurningAway(context, { endEach } as OpenEndedCalls, () => {});
   const fail = (): void => {
     contact.noteLeader(node.leader);
@@ -109,7 +113,7 @@ function setUp(state: State) {
     turning.noteHandover(0);
     turning.tick(0);
   };
-  return { context, calls, time, fail };
+  return { context, contact, calls, time, fail };
 }
 
 type World = ReturnType<typeof setUp>;
@@ -167,9 +171,20 @@ const HUNG_LOAD_ROWS: Row[] = [
   {
     label: 'open _',
     names: ['watch'],
-    after: (_world, call) => leavesStalledDisk(call) && refuse(call, Reason.DISK_STALLED),
+    after: ({ context }, call) =>
+      hungLoadRefusal(context, call, 'watch') && refuse(call, Reason.DISK_STALLED),
   },
 ];
+
+const GIVING_UP: Row = {
+  label: 'open _',
+  names: STREAMS,
+  before: ({ calls }, call) => calls.open.push(call),
+  after({ context, contact }) {
+    contact.tick(25);
+    context.member.turningAway.tick(0);
+  },
+};
 
 function cellOf(state: State, row: Row, name: Name, metadata: Record<string, string>): string {
   const world = setUp(state);
@@ -220,6 +235,9 @@ test('each call gets what the table says from a member that cannot serve', (t) =
     LEGEND,
     ...Object.entries(STATES).map(([title, state]) => sectionOf(title, state, ROWS)),
     sectionOf('The call needs a record whose load hangs', {}, HUNG_LOAD_ROWS),
+    sectionOf('Cut off beside etcd, and then without a leader for 2.5 s', { silentMs: 2000, isMixed: true }, [
+      GIVING_UP,
+    ]),
   ].join('\n');
   t.diagnostic(table);
   t.assert.fileSnapshot(table, `${import.meta.dirname}/turning-away.table.txt`, { serializers: [String] });

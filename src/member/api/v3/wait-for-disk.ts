@@ -1,29 +1,38 @@
 /** Lets a call wait for a record that is not cached, or sends it to another member if the disk hangs. */
+import { must } from '../../../base/stdx/index.ts';
 import type { ServerCall } from '../../../rpc/transport/index.ts';
-import { Reason, type Refusal } from '../../../rpc/wire/index.ts';
-import { afterLoad, isHung, whenHung } from '../../server/index.ts';
+import { Reason } from '../../../rpc/wire/index.ts';
+import { afterLoad, isHung, type Refused, whenHung } from '../../server/index.ts';
 import type { Waiting } from '../fairness/fair-queue.ts';
 import type { Share } from '../fairness/shares.ts';
 import { type ReadContext, refuse } from './context.ts';
-import { HUNG_DISK_DELAY_MS_MAX, REFUSAL_DELAY_SHARE } from './limits.ts';
-import { isGoClient } from './turning-away.ts';
 
 /** False for a standby and for the only voter, whose clients have nowhere else to go. */
-export function mayRefuseForDisk({ member, machine }: ReadContext): boolean {
+function mayRefuseForDisk({ member, machine }: ReadContext): boolean {
   return member.turningAway !== undefined && (member.isLearner || machine.confState.voters.length > 1);
 }
 
-export function hungDiskRefusal({ traffic }: ReadContext): Refusal {
-  traffic.refusals.note('stalled-disk', 'sent a client to another member');
-  return Reason.DISK_STALLED;
+/** Counts and returns the refusal of a call whose load hangs. Returns undefined if the call goes on waiting. */
+export function hungLoadRefusal(
+  context: ReadContext,
+  call: ServerCall,
+  kind: 'watch' | 'other',
+): Refused | undefined {
+  const refused = mayRefuseForDisk(context)
+    ? context.member.turningAway?.judge(call, kind, 'loading')
+    : undefined;
+  if (refused !== undefined) context.traffic.refusals.note('stalled-disk', 'sent a client to another member');
+  return refused;
 }
 
-/** The disks of all members may hang together, and etcd's Go client would use up its attempts within two seconds. */
+/** Requires {@link refusesLoads}. */
 export function refuseForHungDisk(context: ReadContext, call: ServerCall): void {
-  const refusal = hungDiskRefusal(context);
-  if (!isGoClient(call)) return refuse(call, refusal);
-  const delayMs = Math.ceil(Math.min(HUNG_DISK_DELAY_MS_MAX, call.timeoutMs * REFUSAL_DELAY_SHARE));
-  context.member.clock.setTimer(delayMs, () => refuse(call, refusal));
+  const { refusal, delayMs } = must(
+    hungLoadRefusal(context, call, 'other'),
+    'only a watch waits for a hung load',
+  );
+  if (delayMs === 0) refuse(call, refusal);
+  else context.member.clock.setTimer(delayMs, () => refuse(call, refusal));
 }
 
 /** True if a call that needs a load should fail instead. */

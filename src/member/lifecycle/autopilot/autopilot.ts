@@ -58,7 +58,6 @@ export class Autopilot {
   readonly #parts: AutopilotParts;
   readonly #gone: Durations;
   readonly #backoffs = new Map<string, Backoff>();
-  #leaderSeenAt: number;
   #missingAskedAt = Number.NEGATIVE_INFINITY;
   #loggedAt = Number.NEGATIVE_INFINITY;
   #isSaidRemoved = false;
@@ -70,7 +69,6 @@ export class Autopilot {
     this.#settings = intention.settings;
     this.#parts = parts;
     this.#gone = new Durations(clock);
-    this.#leaderSeenAt = clock.now();
   }
 
   /** Runs until the member is closed. */
@@ -96,7 +94,6 @@ export class Autopilot {
     const { cluster, protocol } = member.machine;
     const { wanted } = this.#intention;
     if (!protocol.usesEtcdFormat) return;
-    if (member.hasLeader) this.#leaderSeenAt = member.clock.now();
     if (!member.hasLeader || this.#isSaidRemoved) return this.#checkMembership();
     const self = cluster.get(member.options.memberId);
     if (!member.isReady || self === undefined || (self.isLearner && !isMarked(sha1, self.id))) return;
@@ -123,9 +120,7 @@ export class Autopilot {
     const { cluster, appliedIndex: index, appliedTerm: term } = member.machine;
     const isSaidRemoved = this.#isSaidRemoved;
     this.#isSaidRemoved = false;
-    const isLeaderless =
-      member.clock.now() - this.#leaderSeenAt >= LEADERLESS_ELECTIONS * this.#settings.electionMs;
-    if (!isSaidRemoved && !isLeaderless) return;
+    if (!isSaidRemoved && member.leaderlessElections < LEADERLESS_ELECTIONS) return;
     const isJoining = !cluster.knows(member.options.memberId);
     const standing = {
       identity: member.options,

@@ -59,9 +59,32 @@ test('a member is cut off after two election timeouts, until it has a leader', (
   contact.tick(20);
   assert.equal(contact.isCutOff, false);
   contact.tick(1);
-  assert.deepEqual([contact.isCutOff, contact.isLongCutOff], [true, false]);
+  assert.equal(contact.absence, 'cut-off');
   contact.tick(20);
-  assert.equal(contact.isLongCutOff, true);
+  assert.equal(contact.absence, 'long-cut-off');
   node.leader = 3n;
   assert.equal(contact.isCutOff, false);
+});
+
+test('a member gives up after two and a half election timeouts in a row without a leader', () => {
+  const { node, contact } = setUp('follower');
+  contact.tick(15);
+  node.leader = NOBODY;
+  contact.tick(24);
+  contact.noteLeader(3n);
+  contact.noteLeader(NOBODY);
+  contact.tick(24);
+  assert.equal(contact.hasGivenUp, false);
+  contact.tick(1);
+  assert.equal(contact.hasGivenUp, true);
+});
+
+test('the response to a read is a contact, but does not put off an election', () => {
+  const { contact, hear } = setUp('follower');
+  contact.tick(5);
+  hear('read-index-response', 2n);
+  hear('heartbeat', 3n, 1);
+  assert.deepEqual([contact.isOverdue, contact.ticksSinceHeartbeat], [false, 5]);
+  hear('heartbeat', 2n);
+  assert.equal(contact.ticksSinceHeartbeat, 0);
 });

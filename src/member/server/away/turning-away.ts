@@ -1,10 +1,11 @@
 /**
  * Decides when a member sends its clients to other members, and when it serves them again. It does so when it can no longer hide a
  * stall of its disk (docs/decisions/0023-a-stalled-disk.md), and when it is cut off (docs/decisions/0025-a-broken-link.md).
- * `api/v3/turning-away.ts` refuses the calls.
+ * `outcomes.ts` says what each call then gets, and `api/v3/turning-away.ts` refuses the calls.
  */
 
 import { durationText, type LogSink } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
 import { NOBODY, type RaftNode } from '../../../raft/index.ts';
 import { Reason, type Refusal } from '../../../rpc/wire/index.ts';
 import type { Applier } from '../applier.ts';
@@ -16,7 +17,15 @@ import type { DiskStalls } from '../stall/disk-stalls.ts';
 import type { Requester } from '../waiter.ts';
 import type { LeaderContact } from './leader-contact.ts';
 import { RETURN_ELECTIONS } from './limits.ts';
-import { movesOn, movesWatches } from './moving-clients.ts';
+import { clientOf, movesWatches } from './moving-clients.ts';
+import {
+  type CallKind,
+  type MemberState,
+  outcomeOf,
+  type Refused,
+  type Stage,
+  TRY_ANOTHER_MEMBER,
+} from './outcomes.ts';
 
 export interface TurningAwayParts {
   readonly node: Pick<RaftNode, 'role' | 'leader' | 'appliedIndex'>;
@@ -29,14 +38,33 @@ export interface TurningAwayParts {
   readonly reads: Pick<ReadBarrier, 'failAll' | 'callers'>;
   readonly contact: Pick<
     LeaderContact,
-    'isOverdue' | 'isCutOff' | 'isLongCutOff' | 'isCounting' | 'silentElections'
+    'isOverdue' | 'isCutOff' | 'absence' | 'hasGivenUp' | 'silentElections'
   >;
   readonly counters: Pick<MemberCounters, 'refusals'>;
   readonly sink: LogSink;
   /** True while a snapshot or a defragmentation keeps the backend from committing. */
   isMaintained(): boolean;
-  /** True if some member sends no clients away when it is cut off, as etcd does not. */
+  /** See {@link MemberState.isMixed}. */
   isMixed(): boolean;
+  isLearner(): boolean;
+  /** True during an election that began before etcd would have missed its leader. */
+  expectsLeader(): boolean;
+}
+
+/** The member hides any stall of its disk. */
+interface Serving {
+  readonly kind: 'serving';
+  /** When the disk was last no obstacle to applying what the leader has committed. */
+  unblockedAt: number;
+}
+
+/** The member sends its clients away for its disk. It is `stranded` once it has also ended the calls that it had begun. */
+interface Away {
+  kind: 'away' | 'stranded';
+  /** When that began, or when this leader last tried to hand over. */
+  since: number;
+  /** When the member was last unfit to serve again. */
+  unfitAt: number;
 }
 
 export class TurningAway {
@@ -44,22 +72,20 @@ export class TurningAway {
   readonly onBegin: (() => void)[] = [];
   /** Called once during a stall, when the member can apply nothing more, but its proposals still reach a leader. */
   onStranded: (() => void) | undefined;
+  /** Called when the open streams that require a leader must end. */
+  onGiveUp: (() => void) | undefined;
   /** The calls that wait for the leader outside the read barrier, and have proposed nothing. A finished one is removed. */
   readonly waiting = new Set<Requester>();
   readonly #electionMs: number;
   readonly #parts: TurningAwayParts;
   #wasCutOff = false;
-  #isStranded = false;
-  /** When it began for the disk, or when this leader last tried to hand over. Undefined while the disk is no cause. */
-  #since: number | undefined;
+  #hadGivenUp = false;
+  #disk: Serving | Away = { kind: 'serving', unblockedAt: Number.NEGATIVE_INFINITY };
   /** When this member last began to hand over for its disk. */
   #handedOverAt = Number.NEGATIVE_INFINITY;
   #leaderCommit = 0;
   /** What the leader had committed at a tick, until this member has applied it. */
   #due: { readonly index: number; readonly at: number } | undefined;
-  /** When the disk was last no obstacle to applying that, and when the member was last unfit to serve again. */
-  #unblockedAt = Number.NEGATIVE_INFINITY;
-  #unfitAt = Number.NEGATIVE_INFINITY;
 
   constructor(electionMs: number, parts: TurningAwayParts) {
     this.#electionMs = electionMs;
@@ -68,7 +94,7 @@ export class TurningAway {
 
   /** Why the member sends its clients away. A stalled disk comes first. Undefined while it serves. */
   get cause(): 'disk' | 'cut-off' | undefined {
-    if (this.#since !== undefined) return 'disk';
+    if (this.#disk.kind !== 'serving') return 'disk';
     return this.isCutOff ? 'cut-off' : undefined;
   }
 
@@ -80,41 +106,44 @@ export class TurningAway {
     return this.#parts.contact.isCutOff;
   }
 
-  /** See {@link TurningAwayParts.isMixed}. */
-  get isMixed(): boolean {
-    return this.#parts.isMixed();
+  get #state(): MemberState {
+    const { contact, isMixed, isLearner, expectsLeader } = this.#parts;
+    return {
+      absence: contact.absence === 'leaderless' && expectsLeader() ? 'none' : contact.absence,
+      silentMs: contact.silentElections * this.#electionMs,
+      hasGivenUp: contact.hasGivenUp,
+      isStalled: this.cause === 'disk',
+      isLearner: isLearner(),
+      isMixed: isMixed(),
+    };
   }
 
-  /** See {@link LeaderContact.isLongCutOff}. */
-  get isLongCutOff(): boolean {
-    return this.#parts.contact.isLongCutOff;
+  /** Looks the call up in the table. Returns undefined if it goes on. */
+  judge(call: Requester, kind: CallKind, stage: Stage): Refused | undefined {
+    const requiresLeader = call.metadata?.('hasleader') === 'true';
+    const timeoutMs = call.timeoutMs ?? Number.POSITIVE_INFINITY;
+    const outcome = outcomeOf(this.#state, clientOf(call), { kind, stage, requiresLeader, timeoutMs });
+    return outcome === 'serve' || outcome === 'wait' ? undefined : outcome;
   }
 
-  /** For how long the member has had no contact with a leader. */
-  get silentMs(): number {
-    return this.#parts.contact.silentElections * this.#electionMs;
-  }
-
-  /** False if the member never sends clients away for lack of a leader. */
-  get mayBeCutOff(): boolean {
-    return this.#parts.contact.isCounting;
-  }
-
-  /** True if a call that needs new entries is refused now. After a cut, the contact may return at any moment, so other clients wait. */
-  refuses(call: Requester): boolean {
-    return this.#since !== undefined || (this.isCutOff && movesOn(call));
+  /** Returns the error for a call that has begun, if it must end now. */
+  refusalOf(call: Requester, kind: CallKind, stage: 'queued' | 'waiting' | 'open'): Refusal | undefined {
+    const refused = this.judge(call, kind, stage);
+    assert(refused === undefined || refused.delayMs === 0, 'a call that has begun is refused at once');
+    return refused && this.count(refused);
   }
 
   /** True if the client of this call should connect again, which moves it behind a load balancer. Without a call, true if all should. */
   shouldLeave(call: Requester | undefined): boolean {
-    return this.#since !== undefined || (this.isCutOff && call !== undefined && movesWatches(call));
+    return this.cause === 'disk' || (this.isCutOff && call !== undefined && movesWatches(clientOf(call)));
   }
 
-  /** Counts a call that is turned away, and returns its error. Nothing of the call may have been proposed. */
-  refusal(): Refusal {
+  /** Counts a call that is sent away, and returns its error. */
+  count({ refusal }: Refused): Refusal {
     const reason = this.cause === 'disk' ? 'stalled-disk' : 'cut-off';
-    this.#parts.counters.refusals.note(reason, 'sent a client to another member');
-    return Reason.DISK_STALLED;
+    if (refusal === TRY_ANOTHER_MEMBER)
+      this.#parts.counters.refusals.note(reason, 'sent a client to another member');
+    return refusal;
   }
 
   /** The calls that wait for the leader, other than in the queue of proposals. */
@@ -142,6 +171,7 @@ export class TurningAway {
   tick(now: number): void {
     for (const call of this.waiting) if (call.finished === true) this.waiting.delete(call);
     this.#followContact();
+    this.#followLoss();
     this.#followDisk(now);
     this.#strand();
   }
@@ -159,63 +189,75 @@ export class TurningAway {
     this.#sendAway();
   }
 
+  #followLoss(): void {
+    const { hasGivenUp } = this.#parts.contact;
+    if (hasGivenUp && !this.#hadGivenUp) this.onGiveUp?.();
+    this.#hadGivenUp = hasGivenUp;
+  }
+
   #sendAway(): void {
-    this.#parts.proposals.refuseQueued((call) => (this.refuses(call) ? this.refusal() : undefined));
+    assert(this.isOn, 'clients are sent away only for a cause');
+    this.#parts.proposals.refuseQueued((call) => this.refusalOf(call, 'other', 'queued'));
     for (const listener of this.onBegin) listener();
   }
 
   /** The writes that it has sent would get no response, and the deletion of a waiter's key would have to wait behind them. */
   #strand(): void {
     const { node, contact, proposals } = this.#parts;
-    if (this.#since === undefined || this.#isStranded) return;
+    if (this.#disk.kind !== 'away') return;
     if (node.role === 'leader' || node.leader === NOBODY || contact.isOverdue) return;
-    this.#isStranded = true;
+    this.#disk.kind = 'stranded';
     proposals.failSent(Reason.TIMEOUT);
     this.onStranded?.();
   }
 
   #followDisk(now: number): void {
-    const { node, stalls, reads } = this.#parts;
+    const { node, reads, sink } = this.#parts;
     if (this.#due === undefined || this.#due.index <= node.appliedIndex)
       this.#due = this.#leaderCommit > node.appliedIndex ? { index: this.#leaderCommit, at: now } : undefined;
-    if (this.#since !== undefined) return this.#review(now, this.#since);
-    if (node.role !== 'leader' && this.#hangsSinceHandover(now)) {
+    if (this.#disk.kind === 'serving') {
+      if (!this.#mustLeave(this.#disk, now)) return;
+      assert(node.role !== 'leader', 'a leader sends its clients away only as it hands over');
       this.#begin(now);
-      return reads.failAll(Reason.TIMEOUT);
+      reads.failAll(Reason.TIMEOUT);
+    } else if (this.#mayReturn(this.#disk, now)) {
+      this.#disk = { kind: 'serving', unblockedAt: now };
+      sink.log('info', 'serving clients again after a stall of the disk', {});
     }
-    if (this.#due === undefined) return;
-    const lacksRecord = this.#parts.applier.waitsForRecord && stalls.isBackendStalled;
-    const isBlocked =
-      stalls.isLogStalled || lacksRecord || (stalls.isBudgetUsed && !this.#parts.isMaintained());
-    if (!isBlocked || node.role === 'leader') this.#unblockedAt = now;
-    if (now - Math.max(this.#due.at, this.#unblockedAt) < requestTimeoutFor(this.#electionMs)) return;
-    this.#begin(now);
-    reads.failAll(Reason.TIMEOUT);
+  }
+
+  /** True if the disk has kept the member from applying a committed entry for the request timeout. */
+  #mustLeave(serving: Serving, now: number): boolean {
+    const { node, stalls, applier, isMaintained } = this.#parts;
+    if (node.role !== 'leader' && this.#hangsSinceHandover(now)) return true;
+    if (this.#due === undefined) return false;
+    const lacksRecord = applier.waitsForRecord && stalls.isBackendStalled;
+    const isBlocked = stalls.isLogStalled || lacksRecord || (stalls.isBudgetUsed && !isMaintained());
+    if (!isBlocked || node.role === 'leader') serving.unblockedAt = now;
+    return now - Math.max(this.#due.at, serving.unblockedAt) >= requestTimeoutFor(this.#electionMs);
+  }
+
+  /** A leader whose handover has failed can still serve. Any other member needs a disk that works, and must have caught up. */
+  #mayReturn(away: Away, now: number): boolean {
+    const { node, stalls } = this.#parts;
+    const hasWritten = Math.max(stalls.logMs, stalls.backendMs) < now - away.since;
+    const isBehind = node.leader !== NOBODY && now - (this.#due?.at ?? now) >= this.#electionMs;
+    if (node.role !== 'leader' && (!hasWritten || isBehind)) away.unfitAt = now;
+    return now - away.unfitAt >= RETURN_ELECTIONS * this.#electionMs;
   }
 
   #begin(now: number): void {
     const { stalls, sink } = this.#parts;
-    const wasOn = this.#since !== undefined;
-    this.#since = this.#unfitAt = now;
-    if (wasOn) return;
+    if (this.#disk.kind !== 'serving') {
+      this.#disk.since = this.#disk.unfitAt = now;
+      return;
+    }
+    this.#disk = { kind: 'away', since: now, unfitAt: now };
     sink.log('warn', 'the disk is stalled; sending clients to other members', {
       'stalled-for': durationText(Math.max(stalls.logMs, stalls.backendMs)),
       detail: 'writes, linearizable reads and most watches are refused until the disk works again',
       remedy: 'check whether the disk is slow, failing or full',
     });
-    this.#isStranded = false;
     this.#sendAway();
-  }
-
-  /** A leader whose handover has failed can still serve. Any other member needs a disk that works, and must have caught up. */
-  #review(now: number, since: number): void {
-    const { node, stalls, sink } = this.#parts;
-    const hasWritten = Math.max(stalls.logMs, stalls.backendMs) < now - since;
-    const isBehind = node.leader !== NOBODY && now - (this.#due?.at ?? now) >= this.#electionMs;
-    if (node.role !== 'leader' && (!hasWritten || isBehind)) this.#unfitAt = now;
-    if (now - this.#unfitAt < RETURN_ELECTIONS * this.#electionMs) return;
-    this.#since = undefined;
-    this.#unblockedAt = now;
-    sink.log('info', 'serving clients again after a stall of the disk', {});
   }
 }

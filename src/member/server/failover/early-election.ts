@@ -8,6 +8,7 @@
 import type { Clock, LogSink, Timer } from '../../../base/platform/index.ts';
 import { assert, must } from '../../../base/stdx/index.ts';
 import { type Message, NOBODY, type NodeId, type RaftNode } from '../../../raft/index.ts';
+import type { LeaderContact } from '../away/leader-contact.ts';
 import type { PeerNetwork } from '../peer-network.ts';
 import type { DiskStalls } from '../stall/disk-stalls.ts';
 import type { LeaderLostNotice } from './failover-network.ts';
@@ -23,6 +24,7 @@ export interface EarlyElectionParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly network: Pick<PeerNetwork, 'failover' | 'connectedSince'>;
+  readonly contact: Pick<LeaderContact, 'ticksSinceHeartbeat'>;
   readonly stalls: Pick<DiskStalls, 'canSaveVote'>;
   /** Runs the work and then carries out Raft's updates, unless the member has stopped. */
   advance(work: () => void): void;
@@ -49,7 +51,6 @@ export class EarlyElection {
   /** The leader that this member last heard from, and its term. */
   #leader: NodeId = NOBODY;
   #term = 0;
-  #silentTicks = 0;
   #loss: Loss | undefined;
   /** True if this member has campaigned since then, or has supported a candidate. */
   #hasChosen = false;
@@ -74,7 +75,6 @@ export class EarlyElection {
     if (message.term < this.#parts.node.term) return;
     this.#leader = message.from;
     this.#term = message.term;
-    this.#silentTicks = 0;
     this.#hasChosen = false;
     this.stop();
   }
@@ -82,7 +82,7 @@ export class EarlyElection {
   /** Raft ignores candidates while it trusts its leader, so a member that has lost the leader must say so first. */
   #noteCandidate(candidate: LogEnd & { readonly term: number }): void {
     if (!this.#followsLeader || candidate.term <= this.#term) return;
-    if (this.#loss === undefined && this.#silentTicks < this.#electionTicks) return;
+    if (this.#loss === undefined && this.#parts.contact.ticksSinceHeartbeat < this.#electionTicks) return;
     if (compareLogs(candidate, this.#logEnd) >= 0) this.#hasChosen = true;
     if (this.#loss?.closedAt === undefined) return;
     this.#expect();
@@ -101,12 +101,12 @@ export class EarlyElection {
   }
 
   /** Called after Raft's ticks. The report is repeated, because it may have been lost. */
-  tick(count: number): void {
-    this.#silentTicks += count;
+  tick(): void {
+    const silentTicks = this.#parts.contact.ticksSinceHeartbeat;
     if (!this.#followsLeader) return this.stop();
-    if (2 * this.#silentTicks >= this.#electionTicks) this.#postponeTimeout();
+    if (2 * silentTicks >= this.#electionTicks) this.#postponeTimeout();
     // The first tick may follow a message at once, so it does not count.
-    if (this.#silentTicks > this.#electionTicks) {
+    if (silentTicks > this.#electionTicks) {
       this.#loss ??= { closedAt: undefined, timer: undefined };
       this.#loss.closedAt = undefined;
     }

@@ -52,11 +52,11 @@ export class Failover implements FailoverReceiver {
     this.#parts.handovers.noteMessage(message);
   }
 
-  /** Called after Raft has taken `count` ticks, `lateMs` after they were due. */
-  tick(now: number, count: number, lateMs: number): void {
+  /** Called after Raft's ticks, `lateMs` after they were due. */
+  tick(now: number, lateMs: number): void {
     this.retries.tick(now);
     this.#parts.network.failover?.checkLinks?.(lateMs);
-    this.#election?.tick(count);
+    this.#election?.tick();
     if (this.#parts.machine.confState.voters.length > 1) this.#starved?.tick(lateMs);
     this.#parts.handovers.tick(now, this.#starved?.wasStarvedRecently === true);
   }

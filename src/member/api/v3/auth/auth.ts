@@ -44,10 +44,9 @@ import {
 } from '../../../../rpc/wire/index.ts';
 import { type Credentials, ROOT } from '../../../../store/auth/index.ts';
 import { authReason, wirePermission } from '../../../../store/state-machine/index.ts';
-import { comparedPartOf } from '../../../server/index.ts';
+import { clientOf, comparedPartOf, TRY_ANOTHER_MEMBER } from '../../../server/index.ts';
 import { type ApiContext, type ReadContext, refuse, refuseMalformed } from '../context.ts';
 import { propose } from '../propose.ts';
-import { isGoClient } from '../turning-away.ts';
 import { replyWith, unaryMethod } from '../unary.ts';
 import { whenReadable } from '../when-readable.ts';
 import { identify } from './credentials.ts';
@@ -101,7 +100,7 @@ export function loginMethod(
 /** etcd's Go client logs in before each stream, and ends a watch for good if that times out. A login is safe to repeat. */
 function refuseLogin(call: ServerCall, refusal: Refusal): void {
   const isPassing = refusal.code === Status.UNAVAILABLE && refusal !== Reason.NO_LEADER;
-  refuse(call, isPassing && isGoClient(call) ? Reason.DISK_STALLED : refusal);
+  refuse(call, isPassing && clientOf(call).kind === 'go' ? TRY_ANOTHER_MEMBER : refusal);
 }
 
 /** Checks the password, and responds with a token. A failure is logged with the caller's address. */

@@ -10,7 +10,7 @@ import type { AuthRefusal, AuthStore, Credentials } from '../../../../store/auth
 import { authReason } from '../../../../store/state-machine/index.ts';
 import type { IdentifyContinuation } from '../../../server/index.ts';
 import { type ApiContext, type ReadContext, refuse } from '../context.ts';
-import { isTurnedAway, turnStreamAway } from '../turning-away.ts';
+import { isStreamTurnedAway, isTurnedAway } from '../turning-away.ts';
 
 const BEARER = 'Bearer ';
 
@@ -185,8 +185,7 @@ export function refusalOfOpenStream(
 export function whenTokenKnown(context: ApiContext, call: StreamCall, open: () => void): void {
   const token = context.machine.auth.enabled ? tokenOf(call) : undefined;
   if (token === undefined || context.logins.known(token) !== undefined) return open();
-  if (context.logins.isAhead(token) && context.member.turningAway.refuses(call))
-    return turnStreamAway(context, call);
+  if (context.logins.isAhead(token) && isStreamTurnedAway(context, call, 'unidentified')) return;
   call.pause();
   resolve(context, call, token, (_caller, doubt) => {
     if (doubt !== undefined) return refuse(call, doubt);

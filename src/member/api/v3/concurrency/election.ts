@@ -17,7 +17,6 @@ import {
 import type { WatchableStore } from '../../../../store/mvcc/index.ts';
 import { type ApiContext, admit, refuseMalformedMessage } from '../context.ts';
 import { always, CallerKv, createRevisionIs, deleteOp, firstFound, putOp } from '../kv/caller-kv.ts';
-import { LeaderMonitor } from '../leader-monitor.ts';
 import { replyWith, unaryMethod } from '../unary.ts';
 import { Candidacy, withLease } from './candidacy.ts';
 import { LeaderObserver } from './leader-observer.ts';
@@ -85,8 +84,6 @@ function leader(context: ApiContext, call: ServerCall, { name }: LeaderRequest):
 }
 
 function observeMethod(context: ApiContext, store: WatchableStore): MethodHandler {
-  const { member } = context;
-  const monitor = new LeaderMonitor(member.clock, () => member.hasLeader, member.options.electionMs);
   return {
     kind: 'stream',
     handle(call) {
@@ -95,7 +92,7 @@ function observeMethod(context: ApiContext, store: WatchableStore): MethodHandle
         call.onMessage = undefined;
         try {
           const { name } = LeaderRequest.decode(buf, start, end);
-          new LeaderObserver(new CallerKv(context, call), call, { store, monitor }, keysOf(name)).begin();
+          new LeaderObserver(new CallerKv(context, call), call, store, keysOf(name)).begin();
         } catch (error) {
           refuseMalformedMessage(call, error);
         }

@@ -10,7 +10,6 @@ import {
   EventType,
   type KeyValue,
   LeaderResponse,
-  Reason,
   type Refusal,
   WatchResponse,
 } from '../../../../rpc/wire/index.ts';
@@ -25,13 +24,7 @@ import {
 } from '../../../../store/mvcc/index.ts';
 import { knownUser, refusalOfOpenStream, type StreamUser, streamUserOf } from '../auth/credentials.ts';
 import { always, type CallerKv, firstFound } from '../kv/caller-kv.ts';
-import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.ts';
 import { type KeyInterval, oldestIn } from './queue-keys.ts';
-
-export interface LeaderObserverParts {
-  readonly store: WatchableStore;
-  readonly monitor: LeaderMonitor;
-}
 
 function eventsOf(pieces: EventPieces): readonly Event[] {
   const out = new ByteWriter(pieces.bytes);
@@ -39,11 +32,11 @@ function eventsOf(pieces: EventPieces): readonly Event[] {
   return WatchResponse.decode(out.buf, 0, out.len).events;
 }
 
-export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
+export class LeaderObserver implements WatchSink, WatchReader {
   readonly reader: WatchReader = this;
   readonly #kv: CallerKv;
   readonly #call: StreamCall;
-  readonly #parts: LeaderObserverParts;
+  readonly #store: WatchableStore;
   readonly #keys: KeyInterval;
   #watcher: Watcher | undefined;
   /** The user for whom the election was read. */
@@ -55,10 +48,10 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
   #isOver = false;
   #ready = true;
 
-  constructor(kv: CallerKv, call: StreamCall, parts: LeaderObserverParts, keys: KeyInterval) {
+  constructor(kv: CallerKv, call: StreamCall, store: WatchableStore, keys: KeyInterval) {
     this.#kv = kv;
     this.#call = call;
-    this.#parts = parts;
+    this.#store = store;
     this.#keys = keys;
   }
 
@@ -72,15 +65,10 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
     call.onDrain = () => {
       if (this.#ready || this.#isOver) return;
       this.#ready = true;
-      this.#parts.store.resume(this);
+      this.#store.resume(this);
     };
-    if (call.metadata('hasleader') === 'true') this.#parts.monitor.add(this);
     this.#kv.onRefused = (refusal) => this.#refused(refusal);
     this.#read();
-  }
-
-  onLeaderLost(): void {
-    this.#fail(Reason.NO_LEADER);
   }
 
   #fail({ code, message }: Refusal): void {
@@ -130,7 +118,7 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
   }
 
   #watch(spec: KeyInterval & { readonly startRevision: number; readonly eventMask: number }): void {
-    this.#watcher = this.#parts.store.watch({ ...spec, prevKv: false }, this);
+    this.#watcher = this.#store.watch({ ...spec, prevKv: false }, this);
   }
 
   /** Defers `next`, because the store is delivering events now. */
@@ -159,13 +147,12 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
   }
 
   #stopWatching(): void {
-    if (this.#watcher !== undefined) this.#parts.store.cancel(this.#watcher);
+    if (this.#watcher !== undefined) this.#store.cancel(this.#watcher);
     this.#watcher = undefined;
   }
 
   #end(): void {
     this.#isOver = true;
     this.#stopWatching();
-    this.#parts.monitor.remove(this);
   }
 }

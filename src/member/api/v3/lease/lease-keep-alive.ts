@@ -4,16 +4,14 @@
  */
 
 import { Status, type StreamCall } from '../../../../rpc/transport/index.ts';
-import { LeaseKeepAliveRequest, Reason, type Refusal } from '../../../../rpc/wire/index.ts';
+import { LeaseKeepAliveRequest, type Refusal } from '../../../../rpc/wire/index.ts';
 import { refusalNow } from '../auth/credentials.ts';
 import { type ApiContext, emptyScratch, refuse, refuseMalformedMessage } from '../context.ts';
-import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.ts';
 import { KEEP_ALIVES_WAITING_MAX } from '../limits.ts';
 
-export class KeepAliveStream implements LeaderDependent {
+export class KeepAliveStream {
   readonly #context: ApiContext;
   readonly #call: StreamCall;
-  readonly #monitor: LeaderMonitor;
   /**
    * The waiting requests and the revisions at which they arrived. Responses carry those revisions, never newer ones.
    */
@@ -27,19 +25,13 @@ export class KeepAliveStream implements LeaderDependent {
   #isHalfClosed = false;
   #isEnded = false;
 
-  constructor(context: ApiContext, call: StreamCall, monitor: LeaderMonitor) {
+  constructor(context: ApiContext, call: StreamCall) {
     this.#context = context;
     this.#call = call;
-    this.#monitor = monitor;
     call.onMessage = (buf, start, end) => this.#onMessage(buf, start, end);
     call.onHalfClose = () => this.#onHalfClose();
     call.onDrain = () => this.#onDrain();
     call.onCancel = () => this.#end();
-    if (call.metadata('hasleader') === 'true') monitor.add(this);
-  }
-
-  onLeaderLost(): void {
-    this.#finish(Reason.NO_LEADER);
   }
 
   #onMessage(buf: Uint8Array, start: number, end: number): void {
@@ -125,6 +117,5 @@ export class KeepAliveStream implements LeaderDependent {
 
   #end(): void {
     this.#isEnded = true;
-    this.#monitor.remove(this);
   }
 }

@@ -299,12 +299,3 @@ test('a stream that needs a leader is accepted during an early election, and ref
   f.member.expectsLeader = false;
   assert.equal(f.stream({ hasleader: 'true' }).status, '14 etcdserver: no leader');
 });
-
-test('a stream that requires a leader ends after three checks without one', () => {
-  const f = new LeaseFixture();
-  const stream = f.stream({ hasleader: 'true' });
-  const patient = f.stream();
-  f.member.hasLeader = false;
-  f.clock.advance(3000);
-  assert.deepEqual([stream.status, patient.status], ['14 etcdserver: no leader', undefined]);
-});

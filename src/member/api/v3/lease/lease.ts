@@ -14,12 +14,11 @@ import {
 } from '../../../../rpc/wire/index.ts';
 import type { Credentials } from '../../../../store/auth/index.ts';
 import { authReason, LEASE_GRANT_COST } from '../../../../store/state-machine/index.ts';
-import { movesOn } from '../../../server/index.ts';
+import { clientOf, movesOn } from '../../../server/index.ts';
 import { READ_COST, SMALL_RESPONSE_BYTES } from '../../fairness/limits.ts';
 import { identify, refusalNow, whenTokenKnown } from '../auth/credentials.ts';
 import { type ApiContext, admit, emptyScratch, refuse, tooLongFor } from '../context.ts';
 import { withinQuota } from '../kv/within-quota.ts';
-import { LeaderMonitor } from '../leader-monitor.ts';
 import { headerOf } from '../maintenance/maintenance.ts';
 import { propose } from '../propose.ts';
 import { isTurnedAway } from '../turning-away.ts';
@@ -94,7 +93,7 @@ export function leaseService(context: ApiContext): [string, MethodHandler][] {
     identify(context, call, (caller) => {
       // The leader responds, so a stalled disk is no obstacle.
       if (member.turningAway.isCutOff && isTurnedAway(context, call)) return;
-      if (movesOn(call)) member.turningAway.waiting.add(call);
+      if (movesOn(clientOf(call))) member.turningAway.waiting.add(call);
       if (keys) {
         const { rangeBytesMax } = context.traffic;
         const bytes = Math.min((machine.lessor.get(id)?.items.size ?? 0) * KEY_BYTES, rangeBytesMax);
@@ -123,12 +122,11 @@ export function leaseService(context: ApiContext): [string, MethodHandler][] {
     },
     { needs: 'user' },
   );
-  const monitor = new LeaderMonitor(member.clock, () => member.hasLeader, member.options.electionMs);
   const keepAlive: MethodHandler = {
     kind: 'stream',
     handle(call) {
       if (!admit(context, call)) return;
-      whenTokenKnown(context, call, () => new KeepAliveStream(context, call, monitor));
+      whenTokenKnown(context, call, () => new KeepAliveStream(context, call));
     },
   };
   return [

@@ -370,26 +370,6 @@ test('half-close does not end the stream; the end of the call frees everything',
   assert.deepEqual(call.responses, []);
   assert.equal(f.store.watcherCount, 0);
   assert.equal(f.store.logBytes, 0);
-  assert.equal(f.leaderMonitor.streamCount, 0);
-  assert.equal(f.clock.timerCount, 0);
-});
-
-test('with hasleader, the stream ends after three checks in a row without a leader', () => {
-  const f = new WatchFixture();
-  const call = f.open({ hasleader: 'true' });
-  const plain = f.open();
-  for (const each of [call, plain]) f.create(each, { key: key('k') });
-  f.hasLeader = false;
-  f.clock.advance(2000);
-  f.hasLeader = true;
-  f.clock.advance(1000);
-  f.hasLeader = false;
-  f.clock.advance(2999);
-  assert.equal(call.finished, false);
-  f.clock.advance(1);
-  assert.deepEqual(call.status, [14, 'etcdserver: no leader']);
-  assert.equal(plain.finished, false);
-  assert.equal(f.store.watcherCount, 1);
   assert.equal(f.clock.timerCount, 0);
 });
 

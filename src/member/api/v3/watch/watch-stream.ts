@@ -31,7 +31,6 @@ import {
   streamUserOf,
 } from '../auth/credentials.ts';
 import { tooLongFor } from '../context.ts';
-import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.ts';
 import { WATCH_QUEUE_BYTES_HIGH } from '../limits.ts';
 import { StreamWatcher, type WatcherStream } from './stream-watcher.ts';
 import { SuspendedWatchers, type SuspendingStream } from './suspended-watchers.ts';
@@ -47,7 +46,6 @@ const FIRST_KEY = new Uint8Array(1);
 const REASON_EMPTY_RANGE = 'mvcc: watcher range is empty';
 const REASON_DUPLICATE_ID = 'mvcc: duplicate watch ID provided on the WatchStream';
 const REASON_COMPACTED = 'etcdserver: mvcc: required revision has been compacted';
-const NO_LEADER = 'etcdserver: no leader';
 
 /** The common parts of a server's streams. */
 export interface WatchStreamParts {
@@ -61,7 +59,6 @@ export interface WatchStreamParts {
   readonly holdToken: (call: StreamCall) => (() => void) | undefined;
   readonly log: LogSink;
   readonly random: Random;
-  readonly leaderMonitor: LeaderMonitor;
   /** Between the progress responses of a stream; up to a tenth is added, so that streams do not all tick together. */
   readonly progressNotifyMs: number;
   /**
@@ -75,7 +72,7 @@ export interface WatchStreamParts {
   readonly hungDiskRefusal?: (call: StreamCall) => Refusal | undefined;
 }
 
-export class WatchStream implements WatcherStream, SuspendingStream, LeaderDependent {
+export class WatchStream implements WatcherStream, SuspendingStream {
   readonly #call: StreamCall;
   readonly #parts: WatchStreamParts;
   readonly #memory: WatchMemory;
@@ -113,7 +110,6 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     };
     call.onDrain = () => this.#onDrain();
     call.onCancel = () => this.#end();
-    if (call.metadata('hasleader') === 'true') parts.leaderMonitor.add(this);
   }
 
   get ready(): boolean {
@@ -130,10 +126,6 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
 
   get watcherCount(): number {
     return this.#watchers.size;
-  }
-
-  onLeaderLost(): void {
-    this.#finish({ code: Status.UNAVAILABLE, message: NO_LEADER });
   }
 
   /** A permission is checked at the next event, but a quiet stream should not outlive its password. */
@@ -450,7 +442,6 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     this.#suspended?.clear();
     this.#releaseToken?.();
     this.#memory.release();
-    this.#parts.leaderMonitor.remove(this);
     this.#parts.auth.listeners.delete(this);
     for (const { watcher } of this.#watchers.values())
       if (watcher !== undefined) this.#parts.store.cancel(watcher);

@@ -5,9 +5,7 @@ import type { MethodHandler } from '../../../../rpc/transport/index.ts';
 import type { WatchableStore } from '../../../../store/mvcc/index.ts';
 import { knownUser, tokenOf, watchRefusal, whenTokenKnown } from '../auth/credentials.ts';
 import { type ApiContext, admit } from '../context.ts';
-import { LeaderMonitor } from '../leader-monitor.ts';
-import { leavesStalledDisk } from '../turning-away.ts';
-import { hungDiskRefusal, mayRefuseForDisk } from '../wait-for-disk.ts';
+import { hungLoadRefusal } from '../wait-for-disk.ts';
 import { WatchResponses } from './watch-response.ts';
 import { WatchStream, type WatchStreamParts } from './watch-stream.ts';
 import type { WatchTimes } from './watch-times.ts';
@@ -20,12 +18,9 @@ export interface WatchServiceOptions {
   readonly random: Random;
   readonly config: {
     readonly maxRequestBytes: number;
-    readonly electionMs: number;
     readonly watchProgressNotifyMs: number;
   };
   readonly times?: WatchTimes;
-  /** Shared with other streams that may ask for a leader. */
-  readonly leaderMonitor?: LeaderMonitor;
 }
 
 export function watchService(
@@ -49,13 +44,10 @@ export function watchService(
     holdToken: (call) => context.logins.hold(tokenOf(call)),
     log: context.log,
     random,
-    leaderMonitor:
-      options.leaderMonitor ?? new LeaderMonitor(clock, () => member.hasLeader, config.electionMs),
     progressNotifyMs: config.watchProgressNotifyMs,
     authorizeWatch: (call, key, rangeEnd) => watchRefusal(context, call, key, rangeEnd),
     hasRoomForWatcher: (bytes) => member.storageChecks.memory.hasRoomFor('watchers', bytes),
-    hungDiskRefusal: (call) =>
-      mayRefuseForDisk(context) && leavesStalledDisk(call) ? hungDiskRefusal(context) : undefined,
+    hungDiskRefusal: (call) => hungLoadRefusal(context, call, 'watch')?.refusal,
   };
   const handle: MethodHandler = {
     kind: 'stream',
