@@ -5,7 +5,7 @@
  */
 
 import type { LogSink } from '../../../base/platform/index.ts';
-import { areSameUrls, includesUrl } from '../../../base/stdx/index.ts';
+import { areSameUrls, assert, includesUrl } from '../../../base/stdx/index.ts';
 import { AlarmType, type Refusal } from '../../../rpc/wire/index.ts';
 import type { Member as ClusterMember, Sha1 } from '../../../store/membership/index.ts';
 import type { AutomaticActions, Member, MemberIncarnation } from '../../server/index.ts';
@@ -52,6 +52,14 @@ export interface AutopilotParts {
 /** What the autopilot cannot do in this round, if anything. */
 type Obstacle = string | undefined;
 
+/** How this member's entry in the membership compares with its settings. That decides what a round does. */
+type Standing =
+  | { readonly kind: 'idle' | 'in-doubt' }
+  | {
+      readonly kind: 'learner' | 'surplus-learner' | 'moved' | 'voter' | 'surplus-voter';
+      readonly self: ClusterMember;
+    };
+
 export class Autopilot {
   readonly #intention: Intention;
   readonly #settings: AutopilotSettings;
@@ -90,28 +98,45 @@ export class Autopilot {
   }
 
   async #round(): Promise<Obstacle> {
+    const { wanted } = this.#intention;
+    const standing = this.#standing(wanted);
+    switch (standing.kind) {
+      case 'idle':
+        return;
+      case 'in-doubt':
+        return this.#checkMembership();
+      case 'learner':
+        return this.#promote(standing.self);
+      case 'surplus-learner': {
+        const obstacle = this.#intention.isReloaded ? this.#objection(await this.#askMembers()) : undefined;
+        if (obstacle === undefined && this.#intention.confirms(wanted)) await this.#leave(standing.self);
+        return obstacle;
+      }
+      case 'moved':
+        return this.#move(standing.self);
+      case 'voter':
+      case 'surplus-voter':
+        await this.#askMissing(wanted);
+        return this.#shrink(wanted, standing.self, standing.kind === 'surplus-voter');
+    }
+  }
+
+  #standing(wanted: MemberList): Standing {
     const { member, sha1 } = this.#parts;
     const { cluster, protocol } = member.machine;
-    const { wanted } = this.#intention;
-    if (!protocol.usesEtcdFormat) return;
-    if (!member.hasLeader || this.#isSaidRemoved) return this.#checkMembership();
+    if (!protocol.usesEtcdFormat) return { kind: 'idle' };
+    if (!member.hasLeader || this.#isSaidRemoved) return { kind: 'in-doubt' };
     const self = cluster.get(member.options.memberId);
-    if (!member.isReady || self === undefined || (self.isLearner && !isMarked(sha1, self.id))) return;
+    if (!member.isReady || self === undefined || (self.isLearner && !isMarked(sha1, self.id)))
+      return { kind: 'idle' };
     // A typo in the name or in the URL does not take a member off the list.
     const isSurplus = !isWanted(wanted, { ...self, ...this.#settings });
-    if (self.isLearner) {
-      if (!isSurplus) return this.#promote(self);
-      const obstacle = this.#intention.isReloaded ? this.#objection(await this.#askMembers()) : undefined;
-      if (obstacle === undefined && this.#intention.confirms(wanted)) await this.#leave(self);
-      return obstacle;
-    }
+    if (self.isLearner) return { kind: isSurplus ? 'surplus-learner' : 'learner', self };
     // A list of one is the default, and says nothing about a larger cluster or about this member's address in it.
     const { hasList, candidates } = this.#intention;
     const isDefault = hasList && candidates.size === 1 && cluster.voters().length > 1;
-    if (!isDefault && !areSameUrls(self.peerUrls, this.#settings.peerUrls)) return this.#move(self);
-    if (!hasList) return;
-    await this.#askMissing(wanted);
-    return this.#shrink(wanted, self, isSurplus);
+    if (!isDefault && !areSameUrls(self.peerUrls, this.#settings.peerUrls)) return { kind: 'moved', self };
+    return hasList ? { kind: isSurplus ? 'surplus-voter' : 'voter', self } : { kind: 'idle' };
   }
 
   /** A learner that was removed before it had received the member list has no peer that could tell it, so every member asks. */
@@ -150,7 +175,11 @@ export class Autopilot {
 
   /** A learner has caught up if it completes a linearizable read within an election timeout. */
   async #promote(self: ClusterMember): Promise<Obstacle> {
-    const { member } = this.#parts;
+    const { member, sha1 } = this.#parts;
+    assert(
+      self.isLearner && isMarked(sha1, self.id),
+      'only a learner that the autopilot added promotes itself',
+    );
     // A voter must be reachable at its own address, too.
     if (member.connectedSince(member.leader) === undefined || !(await this.#isCurrent(true))) return;
     const { memory } = member.storageChecks;
@@ -321,13 +350,15 @@ export class Autopilot {
     );
   }
 
-  async #change(action: string, subject: ClusterMember, text: string, begin: Request): Promise<void> {
+  async #change(action: Action, subject: ClusterMember, text: string, begin: Request): Promise<void> {
     if (await this.#attempt(action, subject, begin)) this.#parts.actions.record(action, text);
   }
 
   /** Resolves with whether the request succeeded in time. A later round tries again if it did not. */
-  async #attempt(action: string, { id }: ClusterMember, begin: Request): Promise<boolean> {
+  async #attempt(action: Action, { id }: ClusterMember, begin: Request): Promise<boolean> {
     const { member, waits } = this.#parts;
+    const isOwn = id === member.options.memberId;
+    assert(isOwn !== (action === 'remove-member'), "a member changes its own entry, or removes another's");
     const { electionMs } = this.#settings;
     const key = `${action} ${id}`;
     const backoff =
@@ -344,4 +375,5 @@ export class Autopilot {
   }
 }
 
+type Action = 'promote-learner' | 'update-member' | 'remove-member' | 'leave-cluster';
 type Request = (done: (refusal: Refusal | undefined) => void) => void;

@@ -4,6 +4,7 @@
  * stalls all members, a change of leader helps nobody.
  */
 import type { LogSink } from '../../../base/platform/index.ts';
+import { assert } from '../../../base/stdx/index.ts';
 import { NOBODY, type NodeId, type ProgressStatus, type RaftNode } from '../../../raft/index.ts';
 import type { TurningAway } from '../away/turning-away.ts';
 import type { Handovers } from '../handover/handovers.ts';
@@ -45,11 +46,27 @@ const WARNINGS = {
   },
 } as const;
 
+/**
+ * What shows that the other logs work. The leader marks the end of its log when it wants to hand over, and is overtaken once the
+ * others have committed that entry without it.
+ */
+type Evidence =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'marked'; readonly index: number }
+  | { readonly kind: 'overtaken'; readonly index: number; readonly at: number };
+
+const NO_EVIDENCE: Evidence = { kind: 'none' };
+
+interface Verdict {
+  readonly disk: keyof typeof WARNINGS;
+  readonly stalledMs: number;
+  readonly to: NodeId;
+}
+
 export class StalledLeader {
   readonly #electionMs: number;
   readonly #parts: StalledLeaderParts;
-  /** The end of the log when this leader wanted to hand over, and when the others had committed that. */
-  #mark: { readonly index: number; committedAt: number | undefined } | undefined;
+  #evidence = NO_EVIDENCE;
   #handedOverAt = Number.NEGATIVE_INFINITY;
   /** How long the disk has lagged during this leadership, less a share of the time in which it has not. */
   #laggingMs = 0;
@@ -63,26 +80,31 @@ export class StalledLeader {
   }
 
   tick(now: number): void {
-    const { node, stalls, maintenance, turningAway, isBlocked, commitMsMax } = this.#parts;
+    const verdict = this.#judge(now);
+    if (verdict !== undefined) this.#handOver(verdict, now);
+  }
+
+  /** Returns undefined while this member should not hand over. */
+  #judge(now: number): Verdict | undefined {
+    const { node, stalls, maintenance, isBlocked, commitMsMax } = this.#parts;
     const electionMs = this.#electionMs;
     const leads = node.role === 'leader';
     if (!leads) this.#followedAt = now;
     const isLong = this.#countLag(now, leads) >= LAGGING_MS_MAX;
     const isUrgent = leads && (maintenance.backlogShare > HANDOVER_BACKLOG_SHARE || isBlocked());
     if (isLong || (isUrgent && stalls.isLogStalled)) this.#followOthers(now);
-    else this.#mark = undefined;
-    if (!(isLong || isUrgent) || now - this.#handedOverAt < electionMs) return;
+    else this.#evidence = NO_EVIDENCE;
+    if (!(isLong || isUrgent) || now - this.#handedOverAt < electionMs) return undefined;
     const { logMs, backendMs } = stalls;
     // After a stall of all disks, the others may merely have resumed first.
     const graceMs = isLong ? 0 : electionMs * STALL_GRACE_ELECTIONS;
     const isLogDue = isLong || stalls.isLogOverdue;
     const hasReports = now - this.#followedAt >= electionMs * REPORTS_ELECTIONS;
-    const hasHandedOver =
-      (isLogDue && this.#handOver('log', logMs, this.#withBetterLog(now - graceMs), now)) ||
-      (backendMs >= commitMsMax() &&
-        hasReports &&
-        this.#handOver('backend', backendMs, this.#withBetterBackend(now - backendMs / 2), now));
-    if (hasHandedOver) turningAway.noteHandover(now);
+    const verdict = isLogDue ? this.#choose('log', logMs, this.#withBetterLog(now - graceMs)) : undefined;
+    if (verdict !== undefined) return verdict;
+    return backendMs >= commitMsMax() && hasReports
+      ? this.#choose('backend', backendMs, this.#withBetterBackend(now - backendMs / 2))
+      : undefined;
   }
 
   #countLag(now: number, leads: boolean): number {
@@ -103,15 +125,16 @@ export class StalledLeader {
   #followOthers(now: number): void {
     const { id, progress, lastIndex, commit } = this.#parts.node.status();
     const durable = progress.find((each) => each.id === id)?.match ?? lastIndex;
-    if (this.#mark === undefined || this.#mark.index <= durable)
-      this.#mark = lastIndex > durable ? { index: lastIndex, committedAt: undefined } : undefined;
-    if (this.#mark !== undefined && commit >= this.#mark.index) this.#mark.committedAt ??= now;
+    if (this.#evidence.kind === 'none' || this.#evidence.index <= durable)
+      this.#evidence = lastIndex > durable ? { kind: 'marked', index: lastIndex } : NO_EVIDENCE;
+    if (this.#evidence.kind === 'marked' && commit >= this.#evidence.index)
+      this.#evidence = { kind: 'overtaken', index: this.#evidence.index, at: now };
   }
 
   #withBetterLog(committedBy: number): readonly ProgressStatus[] {
-    const mark = this.#mark;
-    if (mark?.committedAt === undefined || mark.committedAt > committedBy) return [];
-    return this.#otherVoters().filter(({ match }) => match >= mark.index);
+    const evidence = this.#evidence;
+    if (evidence.kind !== 'overtaken' || evidence.at > committedBy) return [];
+    return this.#otherVoters().filter(({ match }) => match >= evidence.index);
   }
 
   #withBetterBackend(since: number): readonly ProgressStatus[] {
@@ -128,24 +151,25 @@ export class StalledLeader {
     return progress.filter((each) => each.id !== node.id && !each.learner && isWithinReach(network, each));
   }
 
-  #handOver(
-    what: keyof typeof WARNINGS,
-    stalledMs: number,
-    better: readonly ProgressStatus[],
-    now: number,
-  ): boolean {
-    const { handovers, sink } = this.#parts;
-    const to: NodeId = handovers.successor('stalled-log', ({ id }) => better.some((each) => each.id === id));
-    if (to === NOBODY) return false;
+  #choose(disk: Verdict['disk'], stalledMs: number, better: readonly ProgressStatus[]): Verdict | undefined {
+    const to = this.#parts.handovers.successor('stalled-log', ({ id }) =>
+      better.some((each) => each.id === id),
+    );
+    return to === NOBODY ? undefined : { disk, stalledMs, to };
+  }
+
+  #handOver({ disk, stalledMs, to }: Verdict, now: number): void {
+    const { node, handovers, turningAway, sink } = this.#parts;
+    assert(node.role === 'leader' && to !== node.id, 'only a leader hands over, and to another member');
     this.#handedOverAt = now;
-    this.#mark = undefined;
-    sink.log('warn', WARNINGS[what].message, {
-      detail: WARNINGS[what].detail,
+    this.#evidence = NO_EVIDENCE;
+    sink.log('warn', WARNINGS[disk].message, {
+      detail: WARNINGS[disk].detail,
       remedy: 'check whether the disk is slow, failing or full',
       'stalled-for': `${Math.round(stalledMs)}ms`,
       to,
     });
     handovers.begin('stalled-log', to);
-    return true;
+    turningAway.noteHandover(now);
   }
 }
