@@ -15,7 +15,14 @@ import type {
   TokenSigner,
 } from '../../base/platform/index.ts';
 import { decodeLossless, decodeUtf8, encodeLossless, encodeUtf8 } from '../../base/stdx/index.ts';
-import { AuthenticateResponse, Reason, type Refusal, RequestKind, TokenIssue } from '../../rpc/wire/index.ts';
+import {
+  AuthenticateResponse,
+  Reason,
+  type Refusal,
+  RequestKind,
+  refusalFrom,
+  TokenIssue,
+} from '../../rpc/wire/index.ts';
 import type { AuthStore, Credentials } from '../../store/auth/index.ts';
 import { randomTokenPart, SIMPLE_TOKEN_BYTES, SimpleTokens, tokenIndex } from '../../store/auth/index.ts';
 import type { LoginListener } from '../../store/state-machine/index.ts';
@@ -206,8 +213,7 @@ export class Logins implements LoginListener {
       const refusal = await this.checkPassword(user, password, call);
       if (refusal !== undefined) return done(refusal);
       const outcome = await this.#issue(user, revision, call);
-      if (typeof outcome === 'string' || outcome.message !== Reason.AUTH_OLD_REVISION.message)
-        return done(outcome);
+      if (outcome !== Reason.AUTH_OLD_REVISION) return done(outcome);
     }
     done(Reason.AUTH_OLD_REVISION);
   }
@@ -259,7 +265,7 @@ export class Logins implements LoginListener {
           presence?.noteOwnLogin(proposedAt!, issued);
           resolve(issued);
         },
-        finish: (code, message) => resolve({ code, message }),
+        finish: (code, message) => resolve(refusalFrom(code, message)),
       });
     });
   }

@@ -31,7 +31,7 @@ export {
 export { beginLength, endLength } from './length-prefix.ts';
 export { MESSAGE_DEPTH_MAX } from './limits.ts';
 export { isDefault, type MessageField, MessageType, writeValue } from './message.ts';
-export { Reason, type Refusal } from './refusal.ts';
+export { Reason, type Refusal, refusalFrom } from './refusal.ts';
 export {
   AS_OF_ENTRY,
   ClusterVersion,

@@ -131,3 +131,11 @@ export const Reason = {
   TIMEOUT: { code: Status.UNAVAILABLE, message: 'etcdserver: request timed out' },
   DEADLINE_EXCEEDED: { code: Status.DEADLINE_EXCEEDED, message: 'context deadline exceeded' },
 } as const satisfies Record<string, Refusal>;
+
+const REASONS_BY_TEXT = new Map<string, Refusal>(Object.values(Reason).map((each) => [each.message, each]));
+
+/** Returns the {@link Reason} that a call's status stands for, so that it can be compared by identity. Any other status is kept. */
+export function refusalFrom(code: number, message: string): Refusal {
+  const reason = REASONS_BY_TEXT.get(message);
+  return reason?.code === code ? reason : { code, message };
+}

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import type { LogSink } from '../../../base/platform/index.ts';
 import type { Closing, Opening } from '../../../member/lifecycle/index.ts';
 import { BootstrapError } from '../../../member/lifecycle/index.ts';
-import { oldPeerAmong, PEERS_ARE_SILENT } from '../../../member/server/index.ts';
+import { obstacleAmong } from '../../../member/server/index.ts';
 import { holdsState } from '../../../store/state-machine/index.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
 import {
@@ -68,7 +68,7 @@ export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts
     http: peerQueries(parts.peerTls),
     ...parts.opening.startPorts(parts.peerClient, {
       ...archive,
-      checkPeers: (running) => oldPeerAmong(running, parts.peerClient, PEERS_ARE_SILENT),
+      checkPeers: (running) => obstacleAmong(running, parts.peerClient),
     }),
   });
   if (isTold && !(await hasLostLog(parts.storage))) {

@@ -360,8 +360,8 @@ export class Enrolment {
       CHANGE_PAUSE_ELECTIONS_MAX * this.#settings.electionMs,
     );
     if (what === last.what && clock.now() - last.at < pauseMs) return what;
-    const incompatibility = waiting.checkPeers && (await waiting.waits.until(waiting.checkPeers(live)));
-    if (incompatibility !== undefined) return incompatibility;
+    const obstacle = waiting.checkPeers && (await waiting.waits.until(waiting.checkPeers(live)));
+    if (obstacle !== undefined) return obstacle.text;
     const attempts = what === last.what ? last.attempts + 1 : 1;
     this.#proposed = { what, at: clock.now(), attempts };
     const step = stepOf();

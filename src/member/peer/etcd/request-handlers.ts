@@ -211,16 +211,17 @@ export class RequestHandlers {
     });
   }
 
-  #noPromotion({ message }: Refusal): PeerResponse {
-    switch (message) {
-      case Reason.MEMBER_NOT_FOUND.message:
+  #noPromotion(reason: Refusal): PeerResponse {
+    const { message } = reason;
+    switch (reason) {
+      case Reason.MEMBER_NOT_FOUND:
         return refusal(this.#env, 404, 'membership: ID not found');
-      case Reason.MEMBER_NOT_LEARNER.message:
+      case Reason.MEMBER_NOT_LEARNER:
         return refusal(this.#env, 412, 'membership: can only promote a learner member');
-      case Reason.LEARNER_NOT_READY.message:
+      case Reason.LEARNER_NOT_READY:
         return refusal(this.#env, 412, message);
       default:
-        return refusal(this.#env, message === Reason.TIMEOUT.message ? 408 : 500, message);
+        return refusal(this.#env, reason === Reason.TIMEOUT ? 408 : 500, message);
     }
   }
 

@@ -8,7 +8,7 @@
  * Revision mode compacts all but the newest `revisions` every five minutes.
  */
 import type { Clock, LogSink, Timer } from '../../../base/platform/index.ts';
-import { CompactionRequest, Reason, RequestKind } from '../../../rpc/wire/index.ts';
+import { CompactionRequest, Reason, RequestKind, refusalFrom } from '../../../rpc/wire/index.ts';
 import type { StateMachine } from '../../../store/state-machine/index.ts';
 import { SAMPLE_REQUESTS_MAX } from '../limits.ts';
 import type { Member } from '../member.ts';
@@ -120,9 +120,9 @@ export class AutoCompactor {
     };
     this.#member.propose(RequestKind.COMPACTION, body, 0, body.length, {
       reply: done,
-      finish: (_code, message) => {
+      finish: (code, message) => {
         // Another member has already compacted this revision, which counts as success.
-        if (message === Reason.COMPACTED.message) return done();
+        if (refusalFrom(code, message) === Reason.COMPACTED) return done();
         this.#sink.log('warn', `failed auto ${mode} compaction`, { revision, error: message });
       },
     });

@@ -13,7 +13,11 @@ const MINOR_MAX = 7;
 /** The minor version of a new cluster that has not decided on one yet. */
 const UNDECIDED_MINOR = 0;
 
-export const PEERS_ARE_SILENT = 'no running member has said which release and peer protocol it uses';
+/** Why this member must not send anything to its peers. Only silence can end by waiting. */
+export interface PeerObstacle {
+  readonly kind: 'silent' | 'incompatible';
+  readonly text: string;
+}
 
 const VERSION = /^3\.(\d{1,4})\.\d+/;
 
@@ -43,13 +47,20 @@ export async function fetchVersions(
   };
 }
 
-/** Names a member that runs a release which this one cannot match, among those that respond in time. If none does, the result is `ifSilent`. */
+/** Names a member that runs a release which this one cannot match, among those that respond soon. */
 export async function oldPeerAmong(
   others: readonly ClusterMember[],
   http: HttpClient,
-  ifSilent?: string,
 ): Promise<string | undefined> {
-  const timeoutMs = ifSilent === undefined ? ASK_ABOUT_RELEASE_MS : ASK_TO_JOIN_MS;
+  const obstacle = await obstacleAmong(others, http, ASK_ABOUT_RELEASE_MS);
+  return obstacle?.kind === 'incompatible' ? obstacle.text : undefined;
+}
+
+export async function obstacleAmong(
+  others: readonly ClusterMember[],
+  http: HttpClient,
+  timeoutMs = ASK_TO_JOIN_MS,
+): Promise<PeerObstacle | undefined> {
   const asked = others.flatMap(({ id, name, peerUrls }) =>
     peerUrls.map(async (url) => {
       const version = await http.get(`${url}/version`, timeoutMs);
@@ -65,8 +76,10 @@ export async function oldPeerAmong(
     }),
   );
   const responses = (await Promise.allSettled(asked)).filter((each) => each.status === 'fulfilled');
-  if (asked.length > 0 && responses.length === 0) return ifSilent;
-  return responses.find(({ value }) => value !== undefined)?.value;
+  if (asked.length > 0 && responses.length === 0)
+    return { kind: 'silent', text: 'no running member has said which release and peer protocol it uses' };
+  const text = responses.find(({ value }) => value !== undefined)?.value;
+  return text === undefined ? undefined : { kind: 'incompatible', text };
 }
 
 /** The minor versions that a member reports for itself and for the cluster. */

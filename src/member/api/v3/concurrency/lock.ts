@@ -65,7 +65,7 @@ function unlock(kv: CallerKv, key: Uint8Array): void {
   };
   kv.txn({ ...deletion, compare: [isKnown] }, done, (refusal) => {
     // A user who may only write cannot compare, and cannot lock either.
-    if (refusal.message === Reason.PERMISSION_DENIED.message) kv.txn(deletion, done);
+    if (refusal === Reason.PERMISSION_DENIED) kv.txn(deletion, done);
     else kv.fail(refusal);
   });
 }

@@ -22,6 +22,7 @@ import {
   type Refusal,
   RequestKind,
   RequestOp,
+  refusalFrom,
   TxnRequest,
   TxnResponse,
 } from '../../../../rpc/wire/index.ts';
@@ -62,7 +63,7 @@ export class CallerKv {
 
   fail(refusal: Refusal): void {
     const { code, message } = refusal;
-    const keepsCode = code === Status.DEADLINE_EXCEEDED || message === Reason.DISK_STALLED.message;
+    const keepsCode = code === Status.DEADLINE_EXCEEDED || refusal === Reason.DISK_STALLED;
     this.call.finish(keepsCode ? code : Status.UNKNOWN, message);
   }
 
@@ -151,7 +152,7 @@ export class CallerKv {
           call.enter?.('handle');
           done(message.slice(start, end));
         },
-        finish: (code: number, message: string) => refused({ code, message }),
+        finish: (code: number, message: string) => refused(refusalFrom(code, message)),
         staleAt,
         get finished() {
           return call.finished && !isCleanUp;
