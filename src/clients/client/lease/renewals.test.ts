@@ -40,14 +40,14 @@ function scripted() {
   return { streams, renewed, renewAt, goElsewhere };
 }
 
-test('the response of a slow member counts, and its stream is closed afterwards', () => {
+test('the response of a slow member counts, also after one that hangs, and their streams are closed afterwards', () => {
   const { streams, renewed, renewAt, goElsewhere } = scripted();
   renewAt(100);
   goElsewhere();
   goElsewhere();
   const cancelled = () => streams.map(({ isCancelled }) => isCancelled);
-  assert.deepEqual(cancelled(), [false, true, false]);
-  streams[0].respond();
+  assert.deepEqual(cancelled(), [false, false, false]);
+  streams[1].respond();
   assert.deepEqual([renewed, cancelled()], [[100], [true, true, false]]);
 });
 

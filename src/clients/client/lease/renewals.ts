@@ -25,14 +25,17 @@ interface RenewalStream {
   readonly sent: Map<bigint, PendingRequest[]>;
 }
 
+/** One lease gives up fewer streams than this before its time is over. */
+const SLOW_STREAMS_MAX = 6;
+
 export class Renewals {
   readonly #engine: Engine;
   readonly #open = new Map<bigint, PendingRequest>();
   /** The leases that use the stream, each with the function that is told when it breaks. */
   readonly #users = new Map<bigint, OnBreak | undefined>();
   #stream: RenewalStream | undefined;
-  /** A stream that was given up. Its member may only be far away, so its responses still count. */
-  #slow: RenewalStream | undefined;
+  /** The streams that were given up. Their members may only be far away, so their responses still count. */
+  readonly #slow = new Set<RenewalStream>();
   #failures = 0;
   #reopening: Timer | undefined;
 
@@ -54,7 +57,7 @@ export class Renewals {
     if (this.#stream === undefined || this.#reopening !== undefined) return;
     this.#stream.call.blame();
     // The oldest requests are the first that a slow link answers.
-    if (this.#slow === undefined) this.#slow = this.#stream;
+    if (this.#slow.size < SLOW_STREAMS_MAX) this.#slow.add(this.#stream);
     else this.#stream.call.cancel();
     this.#onEnd();
   }
@@ -93,25 +96,30 @@ export class Renewals {
         query.onRenewed(response.ttl, query.askedAt, response);
       },
       onEnd: (error) => {
-        if (this.#slow?.sent === sent) {
-          this.#slow = undefined;
-          return;
-        }
+        if (this.#slow.delete(stream)) return;
         this.#onEnd();
         if (!this.#engine.isClosed) for (const onBreak of [...this.#users.values()]) onBreak?.(error);
       },
     });
-    return { call, sent };
+    const stream = { call, sent };
+    return stream;
   }
 
   #closeSlowIfDone(): void {
-    if (this.#slow === undefined) return;
-    for (const [id, queries] of this.#slow.sent) {
-      if (queries.includes(this.#open.get(id)!)) return;
-      this.#slow.sent.delete(id);
+    for (const stream of this.#slow) {
+      if (this.#isAwaited(stream)) continue;
+      stream.call.cancel();
+      this.#slow.delete(stream);
     }
-    this.#slow.call.cancel();
-    this.#slow = undefined;
+  }
+
+  /** It forgets the leases that no longer wait for this stream, so that each is looked at only once. */
+  #isAwaited({ sent }: RenewalStream): boolean {
+    for (const [id, queries] of sent) {
+      if (queries.includes(this.#open.get(id)!)) return true;
+      sent.delete(id);
+    }
+    return false;
   }
 
   #onEnd(): void {
