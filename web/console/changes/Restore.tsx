@@ -84,7 +84,8 @@ export function Restore(props: RestoreProps): JSX.Element {
     plan.value,
     ({ counts }) => !isWhole() && counts.delete > 0 && Boolean(outside()?.deletes),
   );
-  const hasKeysOutside = () => isWhole() && !(outside()?.count === 0 && outside()?.isComplete);
+  const hasKeysOutside = () =>
+    isWhole() && !outside()?.isRestricted && !(outside()?.count === 0 && outside()?.isComplete);
   const total = () => Object.values(plan.value()?.counts ?? {}).reduce((sum, each) => sum + each, 0);
   const name = () => safe(goal().key) || t('range.all');
   const work = restoreWork(renew);
@@ -124,6 +125,7 @@ export function Restore(props: RestoreProps): JSX.Element {
         goal={goal()}
         name={name()}
         found={outside()}
+        hasFailed={plan.failure() !== undefined}
         onNarrow={(isNarrowed) => change({ isNarrowed })}
       />
       <loss.View text={t('outside.loses')} />
@@ -147,6 +149,8 @@ function Outside(props: {
   readonly goal: Scope & { readonly isOneRevision: boolean; readonly isNarrowed: boolean };
   readonly name: string;
   readonly found: UndoPreview['leftOut'];
+  /** The whole revision may be too large, or out of the user's reach, although its part in the scope is not. */
+  readonly hasFailed: boolean;
   readonly onNarrow: (isNarrowed: boolean) => void;
 }): JSX.Element {
   const isWhole = () => props.goal.isOneRevision && !props.goal.isNarrowed;
@@ -166,7 +170,7 @@ function Outside(props: {
           />
         )}
       </Show>
-      <Show when={props.goal.isNarrowed || (isWhole() && props.found?.count)}>
+      <Show when={props.goal.isNarrowed || (isWhole() && (props.found?.count || props.hasFailed))}>
         <Consent
           text={t('outside.narrow', { key: props.name })}
           isGiven={props.goal.isNarrowed}

@@ -104,8 +104,10 @@ export function noteLeftOut(call: Call, { goal, range }: UndoRequest, found: Lef
   const note = (text: string): void => call.terminal.note(text);
   const named = (list: readonly number[]): string =>
     `revision${list.length === 1 ? '' : 's'} ${revisionsText(list)}`;
-  const wayOn =
-    goal.kind === 'span'
+  // An undo without a key reads all keys.
+  const wayOn = found.isRestricted
+    ? 'To undo the rest, run the same command for those keys or their prefix.'
+    : goal.kind === 'span'
       ? `To undo all of it, run \`undo --revision ${spanText(goal)}\` without a key.`
       : '`undo --revision N` without a key undoes a whole revision.';
   if (count > 0) {
@@ -128,7 +130,8 @@ export function noteLeftOut(call: Call, { goal, range }: UndoRequest, found: Lef
   if (isAllKeys(range)) return;
   if (found.isRestricted) {
     note('You may not read all keys. If the same transactions changed such keys, those are left out.');
-  } else if (!found.isComplete) {
+  }
+  if (!found.isComplete) {
     note(
       `Not all of the history could be checked. If the same transactions changed other keys, those are left out. ${wayOn}`,
     );
