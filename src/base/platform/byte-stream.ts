@@ -1,3 +1,5 @@
+import type { FailureKind } from './failure.ts';
+
 /**
  * A reliable, ordered byte stream (a TCP or TLS connection, a Unix socket, a pair of buffers in the simulator).
  *
@@ -24,6 +26,8 @@ export interface ByteStream {
   handlers: ByteStreamHandlers;
   /** True while the connection is being established. */
   readonly connecting?: boolean;
+  /** Defined once an error has closed the stream. */
+  readonly failureKind?: FailureKind | undefined;
   /** Where the other side is, for logs: `127.0.0.1:40312`. */
   readonly remoteAddress: string;
   /**

@@ -18,3 +18,13 @@ export type FailureKind = 'refused' | 'no-socket' | 'unknown-host' | 'untrusted'
 export const otherFailure = (text: string): Failure => ({ kind: 'other', text });
 
 export const CONNECTION_CLOSED = otherFailure('the connection was closed');
+
+/** A failure that is thrown. */
+export class FailureError extends Error {
+  readonly kind: FailureKind;
+
+  constructor({ kind, text }: Failure, options?: ErrorOptions) {
+    super(text, options);
+    this.kind = kind;
+  }
+}

@@ -11,7 +11,7 @@ export type { ByteStream, ByteStreamHandlers } from './byte-stream.ts';
 export { type Clock, setAlignedTimer, type Timer } from './clock.ts';
 export type { Disk, DiskErrorCode, DiskFile, DiskFileMode, DiskOperation } from './disk.ts';
 export { DISK_ERROR_CODES, DiskError } from './disk.ts';
-export { CONNECTION_CLOSED, type Failure, type FailureKind, otherFailure } from './failure.ts';
+export { CONNECTION_CLOSED, type Failure, FailureError, type FailureKind, otherFailure } from './failure.ts';
 export type { HttpCall, HttpCaller, HttpCallHandlers, OutgoingRequest } from './http-caller.ts';
 export type { HttpClient, HttpClientResponse } from './http-client.ts';
 export type {

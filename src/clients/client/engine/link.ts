@@ -1,5 +1,11 @@
 /** The connection to one endpoint: made when it is needed, and again after it was lost. */
-import type { ByteStream, Clock, Timer } from '../../../base/platform/index.ts';
+import {
+  type ByteStream,
+  type Clock,
+  FailureError,
+  type FailureKind,
+  type Timer,
+} from '../../../base/platform/index.ts';
 import { ClientConnection, type FlushQueue } from '../../../rpc/transport/index.ts';
 import { onAbort, unlessAborted } from '../abort.ts';
 import {
@@ -39,6 +45,7 @@ export class Link {
   restsUntil = 0;
   /** Why there is no connection, as last seen. */
   problem = 'not connected yet';
+  failureKind: FailureKind = 'other';
   /** The last attempt failed in a way that waiting does not solve. Reset when the next attempt is due. */
   isMisconfigured = false;
   readonly #ports: ClientPorts;
@@ -125,7 +132,7 @@ export class Link {
         const made = this.#converse(
           stream,
           () => resolve(made),
-          (reason) => reject(new Error(reason)),
+          (text) => reject(new FailureError({ kind: this.failureKind, text })),
         );
       });
     } catch (error) {
@@ -165,6 +172,7 @@ export class Link {
       onReady,
       onClose: (reason) => {
         this.problem = reason;
+        this.failureKind = stream.failureKind ?? 'other';
         onClose(reason);
         if (this.#connection !== undefined && !this.#closed) this.#onChange();
       },
@@ -186,6 +194,7 @@ export class Link {
 
   #failed(error: Error): void {
     this.problem = error.message;
+    this.failureKind = error instanceof FailureError ? error.kind : 'other';
     if (this.#closed) return;
     this.#failures++;
     this.isMisconfigured = error instanceof MisconfiguredError;

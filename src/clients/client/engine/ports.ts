@@ -1,5 +1,11 @@
 /** The client's ports: its platform. */
-import type { ByteStream, Clock, Random } from '../../../base/platform/index.ts';
+import {
+  type ByteStream,
+  type Clock,
+  type Failure,
+  FailureError,
+  type Random,
+} from '../../../base/platform/index.ts';
 import type { ClientConnection, Metadata } from '../../../rpc/transport/index.ts';
 import type { Endpoint } from './endpoint.ts';
 
@@ -23,7 +29,7 @@ export interface ClientPorts {
   /** True if the user has configured TLS, whatever the schemes of the endpoints are. */
   readonly hasTlsSettings?: boolean | undefined;
   /** Called when a server accepted the connection but did not speak HTTP/2. Resolves with the reason, if it finds one. */
-  readonly diagnose?: ((endpoint: Endpoint, signal: AbortSignal) => Promise<string | undefined>) | undefined;
+  readonly diagnose?: ((endpoint: Endpoint, signal: AbortSignal) => Promise<Failure | undefined>) | undefined;
   /** Reports a mistake of the program that does not stop it. */
   readonly warn?: ((message: string) => void) | undefined;
   /** The names of the time limits in errors, for a program whose users do not set `timeoutMs` and `offlineMs`. */
@@ -34,7 +40,7 @@ export interface ClientPorts {
 }
 
 /** The client's settings do not fit the server: a wrong scheme, an unreadable file, a certificate that is not trusted. */
-export class MisconfiguredError extends Error {}
+export class MisconfiguredError extends FailureError {}
 
 export interface Tracer {
   /**

@@ -1,5 +1,7 @@
 /** The client's ports on Node.js: sockets, TLS, time and chance. */
+
 import type { Socket } from 'node:net';
+import { otherFailure } from '../../../base/platform/index.ts';
 import {
   type ClientPorts,
   type Endpoint,
@@ -53,7 +55,7 @@ export function nodePorts(options: NodePortsOptions): ClientPorts {
     try {
       source = await withAuthorities(await files());
     } catch (error) {
-      throw new MisconfiguredError((error as Error).message, { cause: error });
+      throw new MisconfiguredError(otherFailure((error as Error).message), { cause: error });
     }
     const name = serverName ?? ('host' in endpoint.address ? endpoint.address.host : 'localhost');
     return withSocket(endpoint, signal, async (socket) => {
@@ -66,9 +68,10 @@ export function nodePorts(options: NodePortsOptions): ClientPorts {
         )
           throw error;
         const { message } = error as Error;
-        throw new MisconfiguredError(
-          `the server does not use TLS: use http:// and no tls option (${message})`,
-        );
+        throw new MisconfiguredError({
+          kind: 'tls',
+          text: `the server does not use TLS: use http:// and no tls option (${message})`,
+        });
       }
     });
   };
@@ -89,9 +92,11 @@ export function nodePorts(options: NodePortsOptions): ClientPorts {
       if (endpoint.isSecure) return undefined;
       const { speaksTls } = await import('./tls-connection.ts');
       if (await probe(endpoint, signal, speaksTls))
-        return 'the server uses TLS: use https:// or the tls option';
+        return { kind: 'tls', text: 'the server uses TLS: use https:// or the tls option' };
       const isHttp1 = (await probe(endpoint, signal, plainProtocolOf)) === 'HTTP/1';
-      return isHttp1 ? "the server speaks only HTTP/1.1, not gRPC: is this etcd's client port?" : undefined;
+      return isHttp1
+        ? otherFailure("the server speaks only HTTP/1.1, not gRPC: is this etcd's client port?")
+        : undefined;
     },
   };
 }

@@ -6,6 +6,8 @@ export interface RpcClient {
   readonly rpc: Rpcs;
   /** Makes the next call authenticate again. Returns false if the client has no user. */
   forgetToken(): boolean;
+  /** True if the last connection to some endpoint has failed for a certificate, or for TLS itself. */
+  hasTlsProblem(): boolean;
   close(): void;
 }
 
@@ -36,6 +38,8 @@ export function connectRpc(options: ClientOptions): RpcClient {
       login.forget(login.token);
       return login.hasUser;
     },
+    hasTlsProblem: () =>
+      engine.links.all.some(({ failureKind }) => failureKind === 'untrusted' || failureKind === 'tls'),
     close: () => engine.close(),
   };
 }

@@ -2,8 +2,9 @@
 
 import type { Socket } from 'node:net';
 import { connect } from 'node:tls';
+import { FailureError } from '../../../base/platform/index.ts';
 import { MisconfiguredError } from '../../../clients/client/index.ts';
-import { UNTRUSTED } from '../net/failure.ts';
+import { failureOf, UNTRUSTED } from '../net/failure.ts';
 import { secure } from '../tls/connector.ts';
 import { handshakeErrorText } from '../tls/go-errors.ts';
 import type { TlsSource } from '../tls/reloading-files.ts';
@@ -28,9 +29,9 @@ export async function handshake(socket: Socket, serverName: string, source: TlsS
   try {
     return await secure(socket, serverName, source, ['h2']);
   } catch (error) {
-    const text = handshakeErrorText(error as Error);
+    const failure = { kind: failureOf(error as Error).kind, text: handshakeErrorText(error as Error) };
     const isUntrusted = (error as NodeJS.ErrnoException).code === UNTRUSTED;
-    throw isUntrusted ? new MisconfiguredError(text) : new Error(text, { cause: error });
+    throw isUntrusted ? new MisconfiguredError(failure) : new FailureError(failure, { cause: error });
   }
 }
 

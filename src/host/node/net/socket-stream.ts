@@ -2,10 +2,12 @@
  * A Node.js socket (TCP, Unix or TLS) as a byte stream. Chunks become plain `Uint8Array` views of the same
  * memory: the pure code then sees one kind of array, which V8 optimises better.
  */
+
 import type { Socket } from 'node:net';
-import type { ByteStream, ByteStreamHandlers } from '../../../base/platform/index.ts';
+import type { ByteStream, ByteStreamHandlers, FailureKind } from '../../../base/platform/index.ts';
 import { noteActivity } from '../../../base/stdx/index.ts';
 import { connectionErrorText } from '../tls/go-errors.ts';
+import { failureOf } from './failure.ts';
 import { addressOf } from './socket-address.ts';
 import { SocketWriter } from './socket-writer.ts';
 import { takeChunks } from './take-chunks.ts';
@@ -19,6 +21,7 @@ export const LINGER_MS = 5000;
 export class SocketStream implements ByteStream {
   readonly remoteAddress: string;
   readonly certifiedName: string | undefined;
+  failureKind: FailureKind | undefined;
   #handlers: ByteStreamHandlers = UNSET;
   readonly #socket: Socket;
   readonly #writer: SocketWriter;
@@ -33,7 +36,10 @@ export class SocketStream implements ByteStream {
     this.remoteAddress = addressOf(socket);
     socket.setNoDelay(true);
     socket.on('end', () => this.#lost());
-    socket.on('error', (error) => this.#lost(connectionErrorText(error)));
+    socket.on('error', (error) => {
+      this.failureKind ??= failureOf(error).kind;
+      this.#lost(connectionErrorText(error));
+    });
     socket.on('close', () => this.#lost());
     if (head !== undefined && head.length > 0) socket.unshift(head);
   }

@@ -69,8 +69,9 @@ export const consoleCommand: Command = {
 };
 
 async function sourceOf(call: Call): Promise<Source> {
-  const { rpc } = await call.connect();
-  await checkAtStart(call, rpc);
+  const client = await call.connect();
+  const { rpc } = client;
+  await checkAtStart(call, client);
   const probe = await openProbe(call, PROBE_TIMEOUT_MS);
   const observations = new Observations(probe, await call.endpoints(false), () => standingOf(rpc));
   const settings = await connectionSettings(call);

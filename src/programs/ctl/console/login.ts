@@ -1,6 +1,8 @@
 /** The authentication of `quoinctl console`, which stays valid as long as the tool runs. */
+
 import { X509Certificate } from 'node:crypto';
 import { hasReason, type Rpcs } from '../../../clients/client/index.ts';
+import type { RpcClient } from '../../../host/node/client/rpc-client.ts';
 import { readTlsFile } from '../../../host/node/tls/reloading-files.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import type { Call } from '../command.ts';
@@ -10,15 +12,13 @@ import type { Standing } from './observations.ts';
 const EXIT_BAD_CONNECTION = 2;
 /** The console also starts while the cluster is down, so it does not wait for long. */
 const START_TIMEOUT_MS = 4000;
-/** The client reports a failed connection only as text, which may be the server's own. */
-const TLS_PROBLEM = /certificate|SSL routines|the server (uses|does not use) TLS/i;
 
 function isRejected(error: unknown): error is Error {
   return isEtcdError(error) && ['AUTH_FAILED', 'USER_EMPTY', 'INVALID_AUTH_TOKEN'].includes(error.reason);
 }
 
 /** Fails if the cluster rejects the credentials or TLS fails, and warns if the cluster does not respond. */
-export async function checkAtStart(call: Call, rpc: Rpcs): Promise<void> {
+export async function checkAtStart(call: Call, { rpc, hasTlsProblem }: RpcClient): Promise<void> {
   try {
     const request = { key: Uint8Array.of(0), countOnly: true, serializable: true };
     await rpc.kv.range(request, { requireLeader: false, timeoutMs: START_TIMEOUT_MS });
@@ -28,7 +28,7 @@ export async function checkAtStart(call: Call, rpc: Rpcs): Promise<void> {
     if (reason === 'PERMISSION_DENIED') return;
     if (isRejected(error))
       throw new CommandError(`${message}. Give valid credentials with --user.`, EXIT_BAD_CONNECTION);
-    if (TLS_PROBLEM.test(message))
+    if (reason === 'UNREACHABLE' && hasTlsProblem())
       throw new CommandError(`${message}. Check --cacert, --cert and --key.`, EXIT_BAD_CONNECTION);
     call.terminal.note(`warning: the connection and the credentials could not be checked: ${message}`);
   }
