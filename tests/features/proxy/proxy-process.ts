@@ -6,7 +6,7 @@ import { eventually, findServer, freePort, type MemberOptions } from '../../supp
 
 export type ProxyKind = 'gateway' | 'grpc-proxy';
 
-type ProxyOptions = Pick<MemberOptions, 'path' | 'env' | 'launcher'>;
+type ProxyOptions = Pick<MemberOptions, 'path' | 'env' | 'launcher'> & { readonly port?: number };
 
 const running = new Set<ChildProcess>();
 
@@ -37,7 +37,7 @@ export class ProxyProcess {
     flags: readonly string[],
     options: ProxyOptions = {},
   ): Promise<ProxyProcess> {
-    const proxy = new ProxyProcess(kind, await freePort(), flags, options);
+    const proxy = new ProxyProcess(kind, options.port ?? (await freePort()), flags, options);
     await proxy.start();
     return proxy;
   }

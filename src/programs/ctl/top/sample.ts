@@ -29,13 +29,20 @@ export interface MemberSample extends MemberFacts {
 export async function takeSample(probe: Probe, observer: Observer): Promise<Sample> {
   const { facts, refusal } = await observer.observe();
   const atMs = performance.now();
-  if (facts.members.every(({ status }) => status === undefined)) {
+  const listed = facts.members.map(throughProxy);
+  if (listed.length === 0 || [...listed, ...facts.endpoints].every(({ status }) => status === undefined)) {
     const problems = facts.endpoints.map(({ problem }) => problem || 'a learner does not list the members');
     const problem = refusal?.message ?? [...new Set(problems)].join('; ');
     return { ...facts, atMs, members: facts.endpoints.flatMap(byMetricsAlone), problem };
   }
-  const members = await Promise.all(facts.members.map((member) => withCounters(probe, member)));
+  const members = await Promise.all(listed.map((member) => withCounters(probe, member)));
   return { ...facts, atMs, members, slowRequests: await slowRequestsOf(probe, members), problem: '' };
+}
+
+/** A gRPC proxy lists itself without an ID, and reports the status of a member behind it. */
+function throughProxy(member: MemberFacts): MemberFacts {
+  const status = member.id === 0n ? member.endpoints.find((each) => each.status)?.status : undefined;
+  return status?.header === undefined ? member : { ...member, id: status.header.memberId, status };
 }
 
 async function withCounters(probe: Probe, member: MemberFacts): Promise<MemberSample> {

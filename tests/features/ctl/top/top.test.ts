@@ -16,7 +16,10 @@ import { Screen } from '../../../../src/programs/ctl/top/screen.ts';
 import { frameJson, frameLines } from '../../../../src/programs/ctl/top/view.ts';
 import { connect } from '../../../../src/programs/exports/client.ts';
 import { startServer } from '../../../../src/programs/exports/server.ts';
+import { freePort } from '../../../support/harness/index.ts';
+import { ProxyProcess } from '../../proxy/proxy-process.ts';
 import { factsOf, memberWith, metricsWith } from '../doctor/healthy.ts';
+import { runQuoinctl } from '../runners.ts';
 
 function sampleAt(seconds: number, puts: number, failed: number, startedAt = 1): Sample {
   const metrics = new Metrics(
@@ -128,4 +131,17 @@ test('a look at a cluster that is written to', async () => {
   assert.match(lines, /1 of 1 members respond {2}leader default/);
   assert.match(lines, /\nPut +\d/);
   assert.match(lines, /\napp\/jobs\/ +~\d/);
+});
+
+test('top works through a gRPC proxy, which lists only itself', async (t) => {
+  await using server = await startServer({ memory: true });
+  const port = await freePort();
+  const flags = [`--endpoints=${server.endpoints}`, `--advertise-client-url=127.0.0.1:${port}`];
+  const proxy = await ProxyProcess.launch('grpc-proxy', flags, { port });
+  t.after(() => proxy.stop());
+  const { stdout, stderr } = await runQuoinctl(['top', '--once', `--endpoints=${proxy.endpoint}`], {
+    input: '',
+    env: {},
+  });
+  assert.match(stdout, /1 of 1 members respond/, stderr);
 });
