@@ -64,6 +64,12 @@ test('quoinctl console does not start without a client certificate or TLS that t
   const flags = { 'cert-file': cert, 'key-file': key, 'trusted-ca-file': authority.ca };
   await using _ = await startServer({ memory: true, listen: `https://${address}`, flags });
   await doesNotStart(/Check --cacert/, `--endpoints=https://${address}`, `--cacert=${authority.ca}`);
+  await doesNotStart(
+    /Check --cacert/,
+    `--endpoints=https://${address}`,
+    `--cacert=${authority.ca}`,
+    '--user=a:b',
+  );
   await doesNotStart(/the server uses TLS.*Check --cacert/, `--endpoints=http://${address}`);
 });
 

@@ -84,8 +84,9 @@ export function Restore(props: RestoreProps): JSX.Element {
     plan.value,
     ({ counts }) => !isWhole() && counts.delete > 0 && Boolean(outside()?.deletes),
   );
-  const hasKeysOutside = () =>
-    isWhole() && !outside()?.isRestricted && !(outside()?.count === 0 && outside()?.isComplete);
+  const hasKeysOutside = () => isWhole() && !(outside()?.count === 0 && outside()?.isComplete);
+  // The command for a whole revision reads all keys.
+  const hasCommand = () => isValid() && !(hasKeysOutside() && outside()?.isRestricted);
   const total = () => Object.values(plan.value()?.counts ?? {}).reduce((sum, each) => sum + each, 0);
   const name = () => safe(goal().key) || t('range.all');
   const work = restoreWork(renew);
@@ -97,7 +98,7 @@ export function Restore(props: RestoreProps): JSX.Element {
           ? t('revert.title', { revision: count(props.revision + 1) })
           : t('undo.title', { key: name(), revision: isValid() ? count(goal().revision) : '…' })
       }
-      command={isValid() ? undoCommand(goal(), work.skipsChanged(), hasKeysOutside()) : undefined}
+      command={hasCommand() ? undoCommand(goal(), work.skipsChanged(), hasKeysOutside()) : undefined}
       obstacle={lackingRight(plan.value()?.changes.map(({ key }) => key) ?? [])}
       button={t('undo.run')}
       isDangerous={Boolean(plan.value()?.counts.delete)}

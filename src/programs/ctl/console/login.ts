@@ -28,7 +28,8 @@ export async function checkAtStart(call: Call, { rpc, hasTlsProblem }: RpcClient
     if (reason === 'PERMISSION_DENIED') return;
     if (isRejected(error))
       throw new CommandError(`${message}. Give valid credentials with --user.`, EXIT_BAD_CONNECTION);
-    if (reason === 'UNREACHABLE' && hasTlsProblem())
+    // With a password, it is the login that has timed out.
+    if ([error, error.cause].some((each) => hasReason(each, 'UNREACHABLE')) && hasTlsProblem())
       throw new CommandError(`${message}. Check --cacert, --cert and --key.`, EXIT_BAD_CONNECTION);
     call.terminal.note(`warning: the connection and the credentials could not be checked: ${message}`);
   }
