@@ -52,6 +52,7 @@ test('a file expires with its earliest certificate, and a renewal counts without
   appendFileSync(authority.ca, `\n${readFileSync((await authority.issue({ notAfter: soon })).cert)}`);
   const tls = await tlsOf(
     ...['--listen-client-urls=https://127.0.0.1:1', '--advertise-client-urls=https://127.0.0.1:1'],
+    ...['--listen-peer-urls=https://127.0.0.1:2', '--initial-advertise-peer-urls=https://127.0.0.1:2'],
     ...[`--cert-file=${served.cert}`, `--key-file=${served.key}`],
     ...(await authority.peerFlags()),
   );
