@@ -15,9 +15,14 @@ async function exportAfter(t: TestContext, request: (rpc: Rpcs) => Promise<unkno
   const client = clientOf([leader]);
   t.after(() => client.close());
   await client.rpc.kv.range({ key: bytes('connected') });
-  for (const follower of await cluster.followers()) follower.pause();
+  // The cluster version is the last entry of a start, and must not be taken for the request.
+  await eventually(async () => {
+    assert.doesNotMatch(await (await fetch(`${leader.clientUrl}/version`)).text(), /not_decided/);
+  });
+  const followers = await cluster.followers();
   const durable = async () => (await metricOf(leader, 'etcd_disk_wal_fsync_duration_seconds_count'))!;
   const before = await durable();
+  for (const follower of followers) follower.pause();
   request(client.rpc).catch(() => {});
   await eventually(async () => assert.ok((await metricOf(leader, 'etcd_server_proposals_pending'))! > 0));
   await eventually(async () => assert.ok((await durable()) > before));
