@@ -24,12 +24,12 @@ export async function checkAtStart(call: Call, { rpc, hasTlsProblem }: RpcClient
     await rpc.kv.range(request, { requireLeader: false, timeoutMs: START_TIMEOUT_MS });
   } catch (error) {
     if (!isEtcdError(error)) throw error;
-    const { reason, message } = error;
+    const { reason, message, cause } = error;
     if (reason === 'PERMISSION_DENIED') return;
     if (isRejected(error))
       throw new CommandError(`${message}. Give valid credentials with --user.`, EXIT_BAD_CONNECTION);
     // With a password, it is the login that has timed out.
-    if ([error, error.cause].some((each) => hasReason(each, 'UNREACHABLE')) && hasTlsProblem())
+    if ([error, cause].some((each) => hasReason(each, 'UNREACHABLE')) && hasTlsProblem())
       throw new CommandError(`${message}. Check --cacert, --cert and --key.`, EXIT_BAD_CONNECTION);
     call.terminal.note(`warning: the connection and the credentials could not be checked: ${message}`);
   }
