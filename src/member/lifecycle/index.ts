@@ -42,7 +42,7 @@ export {
 export { BootstrapError } from './start/bootstrap-error.ts';
 export { AbandonedError, CancellableWait } from './start/cancellable-wait.ts';
 export { type FirstStart, firstStart, type Waiting } from './start/first-start.ts';
-export { type OwnReport, parseReport, REPORT_HEADER, tokenHash } from './start/member-report.ts';
+export { type OwnReport, parseReport, tokenHash } from './start/member-report.ts';
 export {
   isRunning,
   PeerPoller,

@@ -3,7 +3,13 @@
 import { DiskError } from '../../base/platform/index.ts';
 import { must } from '../../base/stdx/index.ts';
 import type { Member as ClusterMember } from '../../store/membership/index.ts';
-import { ASK_BEFORE_NEW_MS, ContradictionError, type Member, type MemberEvents } from '../server/index.ts';
+import {
+  ASK_BEFORE_NEW_MS,
+  ContradictionError,
+  type Member,
+  type MemberEvents,
+  REPORT_HEADER,
+} from '../server/index.ts';
 import { Autopilot } from './autopilot/autopilot.ts';
 import { Enrolment } from './autopilot/enrolment.ts';
 import type { FoundingParts } from './autopilot/founding.ts';
@@ -19,7 +25,7 @@ import { SpaceKeeper, type SpaceKeeperParts } from './space/space-keeper.ts';
 import type { BootstrapPorts } from './start/bootstrap.ts';
 import { AbandonedError, CancellableWait } from './start/cancellable-wait.ts';
 import type { Waiting } from './start/first-start.ts';
-import { type OwnReport, parseReport, REPORT_HEADER } from './start/member-report.ts';
+import { type OwnReport, parseReport } from './start/member-report.ts';
 import { PeerPoller, REACH_PATH, responseAt, withoutForeign } from './start/peer-poller.ts';
 import { setAsideText } from './ways-out.ts';
 import { ShortageMonitor, type ShortageMonitorParts } from './withdrawal/shortage-monitor.ts';

@@ -1,6 +1,6 @@
 import type { HttpClient } from '../../base/platform/index.ts';
-import { areRevisionAges, type Member, type RevisionAge } from '../server/index.ts';
-import { type MemberReport, parseReport, REPORT_HEADER } from './start/member-report.ts';
+import { areRevisionAges, type Member, REPORT_HEADER, type RevisionAge } from '../server/index.ts';
+import { type MemberReport, parseReport } from './start/member-report.ts';
 
 /** A peer that takes longer is not waited for, because the member may have to take over its backup. */
 const ASK_MS = 1000;

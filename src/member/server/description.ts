@@ -10,6 +10,9 @@ import type { MemberParts } from './member-parts.ts';
 import { beginsRestored } from './membership/publication.ts';
 import type { PeerNetwork } from './peer-network.ts';
 
+/** A Quoin member's response to `GET /members` has its report in this header, as JSON that is escaped like a part of a URL. */
+export const REPORT_HEADER = 'x-quoin-member';
+
 export interface MemberDescription {
   readonly id: bigint;
   readonly term: number;

@@ -24,7 +24,6 @@ export {
   type ConnectedForMs,
   HEALTHY_AFTER_MS,
   mayAdd,
-  mayLoseRelay,
   mayPromote,
   mayRemove,
   type StrictProblem,

@@ -5,7 +5,6 @@ import {
   type ConnectedForMs,
   HEALTHY_AFTER_MS,
   mayAdd,
-  mayLoseRelay,
   mayPromote,
   mayRemove,
 } from './strict-reconfiguration.ts';
@@ -81,14 +80,4 @@ test('a promoted learner counts as started', () => {
   assert.equal(mayPromote(clusterOf('uuL')), 'not-enough-started');
   assert.equal(mayPromote(clusterOf('SuL')), undefined);
   assert.equal(mayPromote(clusterOf('SuuL')), 'not-enough-started');
-});
-
-test('a relay is removed only if the voters that do not need it are a quorum', () => {
-  const outcomeOf = (kinds: string, relay: bigint, ...needy: bigint[]) =>
-    mayLoseRelay(clusterOf(kinds), relay, connections('+++++'), (id) => needy.includes(id));
-  assert.equal(outcomeOf('SSS', 3n), undefined);
-  assert.equal(outcomeOf('SSS', 3n, 2n), 'relay');
-  assert.equal(outcomeOf('SSL', 3n, 2n), 'relay');
-  assert.equal(outcomeOf('SSSSS', 5n, 2n), undefined);
-  assert.equal(outcomeOf('SSSSS', 5n, 2n, 3n), 'relay');
 });

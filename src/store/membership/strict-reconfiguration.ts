@@ -6,7 +6,7 @@
 import type { Cluster } from './cluster.ts';
 import { isStarted, type Member } from './member.ts';
 
-export type StrictProblem = 'not-enough-started' | 'unhealthy' | 'relay';
+export type StrictProblem = 'not-enough-started' | 'unhealthy';
 
 /** A younger connection does not count, because a flapping member is unreliable (etcd's HealthInterval). */
 export const HEALTHY_AFTER_MS = 5000;
@@ -50,20 +50,6 @@ export function mayRemove(
   if (connectedFor(id) === undefined) return undefined;
   const leftHealthy = healthyOf(voters, connectedFor) - 1;
   return leftHealthy < quorumOf(voters.length - 1) ? 'unhealthy' : undefined;
-}
-
-/** Checks the removal of a member, even a learner, that carries detours. etcd has none. */
-export function mayLoseRelay(
-  cluster: Cluster,
-  id: bigint,
-  connectedFor: ConnectedForMs,
-  needsRelay: (voter: bigint) => boolean,
-): StrictProblem | undefined {
-  const left = cluster.voters().filter((voter) => voter.id !== id);
-  const direct = left.filter((voter) => !needsRelay(voter.id));
-  return direct.length < left.length && healthyOf(direct, connectedFor) < quorumOf(left.length)
-    ? 'relay'
-    : undefined;
 }
 
 /** Checks a promotion. The learner counts as started, because it has caught up. */

@@ -7,8 +7,8 @@ import { type Machine, type ScenarioCluster, scenario, type Three } from './clus
 const DETOUR = /the link to a peer is broken/;
 
 /** Returns the leader, the follower whose link is to break, and the third member. */
-async function launch(cluster: ScenarioCluster, likeEtcd?: number): Promise<Three> {
-  const machines = cluster.prepare(['a', 'b', 'c']) as Three;
+async function launch(cluster: ScenarioCluster, likeEtcd?: number, names = 'abc'): Promise<Three> {
+  const machines = cluster.prepare([...names]) as Three;
   for (const [i, each] of machines.entries()) {
     each.overrides = { waitsForTimeouts: i === likeEtcd };
     each.extras = { settings: { strictReconfigCheck: true } };
@@ -96,6 +96,34 @@ scenario('no member removes the relay until the link has healed', async (cluster
   await cluster.until(() => follower.client.remove(id));
   await cluster.settled([leader, follower]);
   await follower.client.put('key', 'value');
+});
+
+scenario('among four, no member removes the only relay of the leader', async (cluster) => {
+  const [leader, ...others] = await launch(cluster, undefined, 'abcd');
+  const [relay, ...far] = others;
+  const [mend] = far.map((each) => drop(leader, each));
+  await cluster.sleep(7000);
+  for (const { client } of [leader, ...others])
+    await assert.rejects(client.remove(relay.memberId!), /unhealthy cluster/);
+  assert.match(far[0].output, /they reach each other only through this one/);
+  // The member whose link works again can take the relay's place.
+  mend!();
+  await cluster.until(() => far[0].client.remove(relay.memberId!));
+  for (const { client } of far) await cluster.until(() => client.put('key', 'value'));
+});
+
+scenario('a burst of lease queries waits for the relay, and renewals pass it', async (cluster) => {
+  const [leader, follower] = await launch(cluster);
+  await follower.client.grant(1n, 60);
+  drop(leader, follower);
+  await cluster.sleep(2000);
+  let answered = 0;
+  const queries = Array.from({ length: 600 }, () => follower.client.timeToLive(1n).then(() => answered++));
+  await cluster.sleep(1);
+  assert.equal(await follower.client.renew(1n), 60);
+  assert.ok(answered < 200, `${answered}`);
+  await Promise.all(queries);
+  assert.doesNotMatch(follower.output, /did not pass the request on/);
 });
 
 scenario(

@@ -6,9 +6,9 @@
 import type { Failure, FailureKind, HttpCaller } from '../../../base/platform/index.ts';
 import { EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.ts';
 import { type MemberCondition, MemberReport, type MemberView } from '../../../rpc/wire/index.ts';
-import { REPORT_HEADER } from '../../lifecycle/index.ts';
 import { isFailure, RESPONSE_TOO_LARGE, Requests, type WholeResponse } from '../../peer/index.ts';
 import type { Member, PeerNetwork } from '../../server/index.ts';
+import { REPORT_HEADER } from '../../server/index.ts';
 import { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from '../http/endpoint.ts';
 import { conditionInHeader } from './condition.ts';
 import {

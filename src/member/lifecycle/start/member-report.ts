@@ -4,14 +4,12 @@
  */
 import { encodeUtf8 } from '../../../base/stdx/index.ts';
 import type { Sha1 } from '../../../store/membership/index.ts';
-import { isLogOutline, type LogOutline, type Member } from '../../server/index.ts';
+import { isLogOutline, type LogOutline, type Member, REPORT_HEADER } from '../../server/index.ts';
 import type { Condition } from '../condition.ts';
 import type { Conflicts } from '../incarnation/conflicts.ts';
 import type { Incarnation, SharedIncarnation } from '../incarnation/incarnation.ts';
 import { isRestore, type Restore } from '../incarnation/restored-state.ts';
 import { REASON_CHARACTERS_MAX } from '../limits.ts';
-
-export const REPORT_HEADER = 'x-quoin-member';
 
 /** The state of the process, and the description of its member if that runs. Ids are in hexadecimal. */
 export interface MemberReport {

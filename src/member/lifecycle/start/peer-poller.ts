@@ -8,11 +8,12 @@ import {
   ASK_BEFORE_NEW_MS,
   ASK_TO_JOIN_MS,
   parseRemoteCluster,
+  REPORT_HEADER,
   type RemoteCluster,
 } from '../../server/index.ts';
 import { ASK_FOR_CURRENT_MS } from '../limits.ts';
 import type { CancellableWait } from './cancellable-wait.ts';
-import { type MemberReport, parseReport, REPORT_HEADER } from './member-report.ts';
+import { type MemberReport, parseReport } from './member-report.ts';
 
 export interface PeerResponse {
   /** Undefined if the peer has not started yet. */

@@ -90,7 +90,7 @@ export class EtcdPeerNetwork {
       forwardingPool,
       links: () => this.#links.all(),
       onMoved: () => this.#forwarding.reconnect('the route to a peer has changed'),
-      onDeadRoute: (peer) => this.#snapshots.endWith(peer),
+      onDeadRoute: (peer, route) => this.#snapshots.endOn(peer, route),
     });
     routes.links = this.#detours;
     this.#routes = routes;
@@ -128,7 +128,8 @@ export class EtcdPeerNetwork {
   }
 
   sendSnapshot(message: SnapshotMessage, body: SnapshotReader, done: (ok: boolean) => void): void {
-    this.#snapshots.send(message, body, this.#links.linkTo(message.to)?.url, done);
+    const link = this.#links.linkTo(message.to);
+    this.#snapshots.send(message, body, { url: link?.url, relay: link?.route.relay?.peer }, done);
   }
 
   programOf(peer: bigint): 'quoin' | 'etcd' | undefined {
@@ -145,10 +146,6 @@ export class EtcdPeerNetwork {
 
   relayTo(peer: bigint): bigint | undefined {
     return this.#links.find(peer)?.relayId;
-  }
-
-  relaysFor(peer: bigint): boolean {
-    return this.#detours.relay.isNeededBy(peer);
   }
 
   get relayedBytes(): number {

@@ -8,6 +8,7 @@ import type { LeaseForwarder, LeaseTimeToLive } from '../../server/index.ts';
 import { CALL_TIMEOUT_FACTOR } from '../limits.ts';
 import { RenewalBatches } from '../renewal-batches.ts';
 import { incarnationHeaders } from './admission.ts';
+import { RELAYED_LEASE_QUERIES_MAX } from './detour/limits.ts';
 import type { EtcdPeerEnvironment } from './environment.ts';
 import type { EtcdLinks } from './etcd-links.ts';
 import { decoded, LeaseRequests, NOT_FOUND, type Post } from './lease-requests.ts';
@@ -16,6 +17,13 @@ import { isFailure, Requests, type ResponseDone } from './requests.ts';
 
 type Renewed = (ttls: readonly number[] | undefined) => void;
 
+interface Query {
+  readonly id: bigint;
+  readonly keys: boolean;
+  readonly done: (response: LeaseTimeToLive | undefined) => void;
+  readonly isWanted: () => boolean;
+}
+
 export class LeaseForwarding implements LeaseForwarder {
   readonly #env: EtcdPeerEnvironment;
   readonly #links: EtcdLinks;
@@ -23,6 +31,9 @@ export class LeaseForwarding implements LeaseForwarder {
   readonly #requests: Requests;
   readonly #singles: LeaseRequests;
   readonly #batches: RenewalBatches;
+  /** The queries that wait for a place at the relay, oldest first. */
+  readonly #waiting = new Set<Query>();
+  #queriesUnderWay = 0;
   #leader = 0n;
 
   constructor(env: EtcdPeerEnvironment, links: EtcdLinks, pool: HttpCaller) {
@@ -40,17 +51,14 @@ export class LeaseForwarding implements LeaseForwarder {
     else this.#singles.renew(leader, ids, done);
   }
 
-  timeToLive(
-    leader: bigint,
-    id: bigint,
-    keys: boolean,
-    done: (response: LeaseTimeToLive | undefined) => void,
-  ): void {
+  timeToLive(leader: bigint, id: bigint, keys: boolean, done: Query['done'], isWanted = () => true): void {
     this.#follow(leader);
-    this.#singles.timeToLive(leader, id, keys, done);
+    this.#waiting.add({ id, keys, done, isWanted });
+    this.#sendQueries();
   }
 
   stop(): void {
+    this.#waiting.clear();
     this.#batches.stop();
     this.#requests.stop();
     this.#pool.close();
@@ -58,8 +66,26 @@ export class LeaseForwarding implements LeaseForwarder {
 
   /** Fails the requests in progress, which their callers repeat, and closes the connections. */
   reconnect(reason: string): void {
+    const waiting = [...this.#waiting];
+    this.#waiting.clear();
     this.#requests.failAll(reason);
     this.#pool.close();
+    for (const { done } of waiting) done(undefined);
+  }
+
+  #sendQueries(): void {
+    const isRelayed = this.#links.find(this.#leader)?.route.relay !== undefined;
+    for (const query of this.#waiting) {
+      if (isRelayed && this.#queriesUnderWay >= RELAYED_LEASE_QUERIES_MAX) return;
+      this.#waiting.delete(query);
+      if (!query.isWanted()) continue;
+      this.#queriesUnderWay++;
+      this.#singles.timeToLive(this.#leader, query.id, query.keys, (response) => {
+        this.#queriesUnderWay--;
+        query.done(response);
+        this.#sendQueries();
+      });
+    }
   }
 
   /** Requests that hang on a former leader must not keep the descriptors that the new one needs. */

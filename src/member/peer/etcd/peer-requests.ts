@@ -2,9 +2,16 @@
 
 import { decodeUtf8, EMPTY_BYTES } from '../../../base/stdx/index.ts';
 import { Reason, type StateHash } from '../../../rpc/wire/index.ts';
-import type { EntryDigest, MemberRequests, MemberVersions, PromotionOutcome } from '../../server/index.ts';
+import {
+  type EntryDigest,
+  type MemberRequests,
+  type MemberVersions,
+  type PeerLinks,
+  type PromotionOutcome,
+  REPORT_HEADER,
+} from '../../server/index.ts';
 import { CALL_TIMEOUT_FACTOR } from '../limits.ts';
-import { incarnationHeaders } from './admission.ts';
+import { idOf, incarnationHeaders } from './admission.ts';
 import type { EtcdPeerEnvironment } from './environment.ts';
 import { hashOf, hashRequest } from './hash-json.ts';
 import { HASH_MS, PROMOTION_MS, URGENT_BEHIND_MAX } from './limits.ts';
@@ -105,6 +112,12 @@ export class PeerRequests implements MemberRequests {
     });
   }
 
+  links(peer: bigint, done: (links: PeerLinks | undefined) => void): void {
+    const timeoutMs = this.#env.electionMs;
+    const query = { method: 'GET', path: '/members', headers: {}, body: EMPTY_BYTES, timeoutMs } as const;
+    this.#ask(peer, query, (response) => done(linksOf(peer, response?.header(REPORT_HEADER))));
+  }
+
   /** `done` is called once and asynchronously, with undefined if there is no response. */
   #ask(peer: bigint, query: PendingRequest, done: (response: WholeResponse | undefined) => void): void {
     const server = this.#urlOf(peer);
@@ -142,6 +155,19 @@ function outcomeOf({ status, body }: WholeResponse): PromotionOutcome | undefine
   if (status !== PRECONDITION_FAILED) return undefined;
   const isReady = !decodeUtf8(body, 0, body.length).includes(Reason.LEARNER_NOT_READY.message);
   return { refusal: isReady ? Reason.MEMBER_NOT_LEARNER : Reason.LEARNER_NOT_READY };
+}
+
+/** Returns undefined if the report is missing, malformed or another member's. */
+function linksOf(peer: bigint, header: string | undefined): PeerLinks | undefined {
+  try {
+    const report: { memberId?: string; hears: string[]; relays?: Record<string, string> } = JSON.parse(
+      decodeURIComponent(header ?? ''),
+    );
+    if (idOf(report.memberId) !== peer) return undefined;
+    return new Map(report.hears.map((id) => [BigInt(`0x${id}`), idOf(report.relays?.[id])]));
+  } catch {
+    return undefined;
+  }
 }
 
 const VERSION = /"etcdserver"\s*:\s*"(\d+\.\d+\.\d+)[^"]*"/;

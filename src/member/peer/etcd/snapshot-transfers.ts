@@ -2,16 +2,23 @@
 import type { SnapshotMessage } from '../../../raft/index.ts';
 import type { PeerReceiver, SnapshotReader, SnapshotWriter } from '../../server/index.ts';
 import { idOf, type Members, messageRefusal, refusal, wrongMethod } from './admission.ts';
+import { VIA_HEADER } from './detour/relayed-requests.ts';
+import type { DeadRoute } from './detour/route-keeper.ts';
 import type { EtcdPeerEnvironment } from './environment.ts';
 import type { IncomingRequest, Respond } from './incoming-request.ts';
 import { IncomingSnapshot, type IncomingSnapshotOwner } from './incoming-snapshot.ts';
 import { OutgoingSnapshot } from './outgoing-snapshot.ts';
 
+interface Transfer {
+  readonly relay: bigint | undefined;
+  readonly began: number;
+}
+
 export class SnapshotTransfers implements IncomingSnapshotOwner {
   readonly #env: EtcdPeerEnvironment;
   readonly #members: Members;
-  readonly #outgoing = new Set<OutgoingSnapshot>();
-  readonly #incoming = new Set<IncomingSnapshot>();
+  readonly #outgoing = new Map<OutgoingSnapshot, Transfer>();
+  readonly #incoming = new Map<IncomingSnapshot, Transfer>();
   #receiver: PeerReceiver | undefined;
 
   constructor(env: EtcdPeerEnvironment, members: Members) {
@@ -27,7 +34,7 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
   send(
     message: SnapshotMessage,
     body: SnapshotReader,
-    url: string | undefined,
+    { url, relay }: { readonly url: string | undefined; readonly relay: bigint | undefined },
     done: (ok: boolean) => void,
   ): void {
     const { clock, log } = this.#env;
@@ -52,7 +59,7 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
       }
       done(ok);
     });
-    this.#outgoing.add(snapshot);
+    this.#outgoing.set(snapshot, { relay, began });
   }
 
   /** POST `/raft/snapshot` */
@@ -64,7 +71,8 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
       return respond(denial ?? refusal(this.#env, 400, 'invalid from'));
     }
     this.#env.counters.of(from).receivedSnapshots.underWay++;
-    this.#incoming.add(new IncomingSnapshot(from, request, respond, this.#env, this));
+    const snapshot = new IncomingSnapshot(from, request, respond, this.#env, this);
+    this.#incoming.set(snapshot, { relay: idOf(request.header(VIA_HEADER)), began: snapshot.began });
   }
 
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined {
@@ -77,25 +85,29 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
     this.#env.counters.of(snapshot.from).noteSnapshotReceived(ok, snapshot.receivedBytes, tookMs);
   }
 
-  /** Ends the transfers to and from a peer whose route has broken, so that the next can begin on the new one. */
-  endWith(peer: bigint): void {
+  /** Ends the transfers to and from a peer on a route that has broken, so that the next can begin on the new one. */
+  endOn(peer: bigint, route: DeadRoute): void {
     const reason = 'the route to the peer has broken';
-    for (const snapshot of [...this.#outgoing]) if (snapshot.peer === peer) snapshot.cancel(reason);
-    for (const snapshot of [...this.#incoming]) if (snapshot.from === peer) snapshot.end(503, reason);
+    const isOnRoute = ({ relay, began }: Transfer): boolean =>
+      relay === route.relay && began <= route.usedUntil;
+    for (const [snapshot, transfer] of [...this.#outgoing])
+      if (snapshot.peer === peer && isOnRoute(transfer)) snapshot.cancel(reason);
+    for (const [snapshot, transfer] of [...this.#incoming])
+      if (snapshot.from === peer && isOnRoute(transfer)) snapshot.end(503, reason);
   }
 
   endRemoved(): void {
-    for (const snapshot of [...this.#outgoing]) {
+    for (const snapshot of [...this.#outgoing.keys()]) {
       if (this.#members.isRemoved(snapshot.peer)) snapshot.cancel('the peer was removed');
     }
-    for (const snapshot of [...this.#incoming]) {
+    for (const snapshot of [...this.#incoming.keys()]) {
       if (this.#members.isRemoved(snapshot.from)) snapshot.end(403, 'the peer was removed');
     }
   }
 
   stop(): void {
     this.#receiver = undefined;
-    for (const snapshot of [...this.#outgoing]) snapshot.cancel('the member is stopped');
-    for (const snapshot of [...this.#incoming]) snapshot.end(503, 'the member is stopped');
+    for (const snapshot of [...this.#outgoing.keys()]) snapshot.cancel('the member is stopped');
+    for (const snapshot of [...this.#incoming.keys()]) snapshot.end(503, 'the member is stopped');
   }
 }

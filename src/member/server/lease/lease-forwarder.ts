@@ -10,12 +10,13 @@ export const NOT_RENEWED = -1;
 export interface LeaseForwarder {
   /** Asks `leader` to renew leases. Each id gets the granted seconds, 0 if the lease is gone, or {@link NOT_RENEWED}. */
   renew(leader: bigint, ids: readonly bigint[], done: (ttls: readonly number[] | undefined) => void): void;
-  /** Asks `leader` for the remaining TTL of a lease. */
+  /** Asks `leader` for the remaining TTL of a lease. The query may have to wait, and is dropped without a result if it is no longer wanted then. */
   timeToLive(
     leader: bigint,
     id: bigint,
     keys: boolean,
     done: (response: LeaseTimeToLive | undefined) => void,
+    isWanted?: () => boolean,
   ): void;
 }
 

@@ -172,10 +172,11 @@ export class TimeToLiveQuery implements LeaseQuery {
   }
 
   forward(forwarder: LeaseForwarder, leader: bigint, failed: () => void): void {
-    forwarder.timeToLive(leader, this.#id, this.#withKeys, (response) => {
+    const done = (response: LeaseTimeToLive | undefined): void => {
       if (response === undefined) failed();
       else this.#settle(response);
-    });
+    };
+    forwarder.timeToLive(leader, this.#id, this.#withKeys, done, () => !this.isSettled);
   }
 
   fail(refusal: Refusal): void {

@@ -42,7 +42,7 @@ async function msUntilDirect(cluster: LinkedMembers): Promise<number> {
 
 test('messages, queries and snapshots go through a third member while a link is broken', async () => {
   const cluster = await onDetour();
-  const [a, b, c] = cluster.members;
+  const [a] = cluster.members;
   assert.equal(await heartbeatsIn(cluster), 10);
   const results: unknown[] = [];
   a!.network.queries.versions(2n, (versions) => results.push(versions?.server));
@@ -52,10 +52,6 @@ test('messages, queries and snapshots go through a third member while a link is 
   );
   await cluster.run(1000);
   assert.deepEqual(results, ['3.5.30', true]);
-  assert.deepEqual(
-    [c!.network.relaysFor(1n), c!.network.relaysFor(2n), b!.network.relaysFor(1n)],
-    [false, true, false],
-  );
 });
 
 test('a snapshot that hangs on the broken link is given up for the detour', async () => {
@@ -67,6 +63,18 @@ test('a snapshot that hangs on the broken link is given up for the detour', asyn
   );
   await cluster.run(2000);
   assert.deepEqual(results, [false]);
+});
+
+test('the failed probe of the old route ends no snapshot on the detour', async () => {
+  const cluster = await onDetour();
+  const { promise: lastChunk, resolve: finish } = Promise.withResolvers<undefined>();
+  const results: boolean[] = [];
+  const slow = { next: () => lastChunk, close() {} };
+  cluster.members[0]!.network.sendSnapshot(snapshotOf(1n, 2n), slow, (ok) => results.push(ok));
+  await cluster.run(2000);
+  finish(undefined);
+  await cluster.run(200);
+  assert.deepEqual(results, [true]);
 });
 
 test('a detour ends by itself, and lasts longer each time that the link fails again soon', async () => {
@@ -237,13 +245,16 @@ test('a relay limits its requests, reads only as fast as it can write, and frees
   outer!.onDrain!();
   assert.equal(inner!.isResponsePaused, false);
 
-  cluster.web.onCall = (call) => void (call.isFrozen ||= call.path === '/leases');
-  const asked = Array.from({ length: RELAYED_REQUESTS_MAX + 1 }, () => askRelay(cluster, '2/leases'));
-  asked.push(askRelay(cluster, '2/version'));
+  cluster.web.onCall = (call) => void (call.isFrozen ||= call.path === '/leases/internal');
+  const asked = Array.from({ length: RELAYED_REQUESTS_MAX + 1 }, () =>
+    askRelay(cluster, '2/leases/internal'),
+  );
+  asked.push(askRelay(cluster, '2/version'), askRelay(cluster, '2/leases'));
   await cluster.run(100);
   assert.deepEqual(
-    asked.slice(-3).map((status) => status()),
-    [undefined, 503, 200],
+    asked.slice(-4).map((status) => status()),
+    // The last has reached member 2, which takes no renewal by GET.
+    [undefined, 503, 200, 405],
   );
   assert.ok(relay.relayedBytes > 0);
   relay.setRemoved(new Set([2n]));

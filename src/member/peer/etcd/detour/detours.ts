@@ -10,7 +10,7 @@ import type { EtcdLink } from '../etcd-link.ts';
 import type { LinkWatcher } from '../etcd-links.ts';
 import { OVERDUE_HEARTBEATS } from './limits.ts';
 import { Relay } from './relay.ts';
-import { RouteKeeper } from './route-keeper.ts';
+import { type DeadRoute, RouteKeeper } from './route-keeper.ts';
 import type { RoutedLinks } from './routes.ts';
 
 export interface DetoursParts {
@@ -19,7 +19,7 @@ export interface DetoursParts {
   readonly forwardingPool: HttpCaller;
   links(): Iterable<EtcdLink>;
   onMoved(): void;
-  onDeadRoute(peer: bigint): void;
+  onDeadRoute(peer: bigint, route: DeadRoute): void;
 }
 
 interface Watch {
@@ -76,12 +76,13 @@ export class Detours implements LinkWatcher, RoutedLinks {
   }
 
   #watch(link: EtcdLink, heartbeatMs: number, now: number): Watch {
-    const { env, onDeadRoute } = this.#parts;
+    const { env } = this.#parts;
     const dueSince = { message: now, msgapp: now };
     const isOverdue = (): boolean =>
       env.clock.now() - Math.max(link.missedSince(dueSince), this.#listeningSince) >
       OVERDUE_HEARTBEATS * heartbeatMs;
-    const parts = { ...this.#parts, heartbeatMs, isOverdue, onDeadRoute: () => onDeadRoute(link.peer) };
+    const onDeadRoute = (route: DeadRoute): void => this.#parts.onDeadRoute(link.peer, route);
+    const parts = { ...this.#parts, heartbeatMs, isOverdue, onDeadRoute };
     const watch = { keeper: new RouteKeeper(link, parts), dueSince };
     this.#watches.set(link, watch);
     return watch;

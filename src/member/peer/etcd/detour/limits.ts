@@ -30,7 +30,9 @@ export const RETURN_PROBE_ELECTIONS = 2;
 export const RETURN_PROBES = 5;
 export const RETURN_PROBES_MAX = 40;
 
-/** A relay passes on this many lease requests at once, and as many others, so that a flood of the first leaves room for streams. */
+/** A relay passes on this many requests of each kind for each member at once, so that a flood leaves room for renewals and streams. */
 export const RELAYED_REQUESTS_MAX = 64;
+/** A member sends this many queries about leases through its relay at once. A relay of release 0.10 needs the other places for renewals. */
+export const RELAYED_LEASE_QUERIES_MAX = 48;
 /** The memory of a relayed request: what two sockets have read, and what waits to be written to them. */
 export const RELAYED_REQUEST_BYTES = 256 * 1024;

@@ -15,6 +15,7 @@ import { REQUEST_BYTES_MAX } from '../limits.ts';
 import { RELAYED_REQUEST_BYTES, RELAYED_REQUESTS_MAX } from './limits.ts';
 import {
   FOR_HEADER,
+  isPooled,
   KEY_HEADER,
   passedHeaders,
   RELAY_PATH,
@@ -46,14 +47,6 @@ export class Relay {
     return this.#open.size * RELAYED_REQUEST_BYTES;
   }
 
-  /** True if the peer would lose a link without this relay. Of the two ends of a link, only one counts. */
-  isNeededBy(peer: bigint): boolean {
-    return [...this.#open].some(
-      ({ path, source, target }) =>
-        path.startsWith('/raft/stream/') && peer === (source.peer > target.peer ? source : target).peer,
-    );
-  }
-
   /** `/quoin/via/ID/PATH` */
   serve(request: IncomingRequest, respond: Respond): void {
     const env = this.#env;
@@ -67,12 +60,12 @@ export class Relay {
     if (source === undefined) return respond(refusal(env, 401, 'a relay serves only connected members'));
     const target = links.find(({ peer }) => peer === idOf(id));
     if (target === undefined || target === source) return respond(refusal(env, 502, NO_ROUTE));
-    const alike = [...this.#open].filter((each) => (each.kind === 'lease') === (kind === 'lease'));
+    const alike = [...this.#open].filter((each) => each.kind === kind && each.source === source);
     if (alike.length >= RELAYED_REQUESTS_MAX) return respond(refusal(env, 503, 'too many relayed requests'));
     const onEnd = (): void => void this.#open.delete(relayed);
     const relayed = new RelayedRequest({ kind, path, source, target }, env, respond, onEnd);
     this.#open.add(relayed);
-    relayed.begin(request, kind === 'lease' ? this.#parts.forwardingPool : env.http);
+    relayed.begin(request, isPooled(kind) ? this.#parts.forwardingPool : env.http);
   }
 
   /** Called at each tick. A connection over a link that has broken would otherwise stay for many minutes. */
@@ -124,7 +117,7 @@ class RelayedRequest implements HttpCallHandlers {
         ...this.#headers((name) => request.header(name)),
         [FOR_HEADER]: this.source.peer.toString(16),
       },
-      sharesConnection: this.kind === 'lease',
+      sharesConnection: isPooled(this.kind),
     } as const;
     request.onGone = () => this.abort();
     if (this.kind !== 'upload') {

@@ -13,13 +13,14 @@ export const VIA_HEADER = 'x-quoin-via';
 export const FOR_HEADER = 'x-quoin-for';
 
 /**
- * A `lease` request is one of many, and shares a pool of connections. An `upload` has a body of any size. All others are
+ * A `renewal` or a `lease-query` is one of many, and shares a pool of connections. An `upload` has a body of any size. All others are
  * a `query`, whose response may be endless.
  */
-export type RelayedKind = 'lease' | 'upload' | 'query';
+export type RelayedKind = 'renewal' | 'lease-query' | 'upload' | 'query';
 
 const KINDS: readonly (readonly [RelayedKind, RegExp])[] = [
-  ['lease', /^\/(leases|leases\/internal|quoin\/renewals)$/],
+  ['renewal', /^\/(leases|quoin\/renewals)$/],
+  ['lease-query', /^\/leases\/internal$/],
   ['upload', /^\/raft(\/snapshot)?$/],
   ['query', /^\/raft\/(probing|stream\/(msgapp|message)\/[0-9a-f]{1,16})$/],
   ['query', /^\/(version|downgrade\/enabled|members|members\/hashkv|members\/promote\/\d{1,20})$/],
@@ -29,6 +30,10 @@ const KINDS: readonly (readonly [RelayedKind, RegExp])[] = [
 /** Returns undefined for a request that no relay passes on. */
 export function relayedKindOf(path: string): RelayedKind | undefined {
   return KINDS.find(([, paths]) => paths.test(path))?.[0];
+}
+
+export function isPooled(kind: RelayedKind | undefined): boolean {
+  return kind === 'renewal' || kind === 'lease-query';
 }
 
 const PASSED_HEADERS = [

@@ -13,6 +13,14 @@ import {
 } from './limits.ts';
 import { isSameRoute, probeRoute, type Route, Search } from './search.ts';
 
+/** Tells the transfers on an old route from those on the new one. */
+export interface DeadRoute {
+  /** Undefined for a direct link. */
+  readonly relay: bigint | undefined;
+  /** The transfers that began from then on have taken another of the peer's URLs. */
+  readonly usedUntil: number;
+}
+
 export interface RouteKeeperParts {
   /** Its `http` must not follow detours. */
   readonly env: EtcdPeerEnvironment;
@@ -23,7 +31,7 @@ export interface RouteKeeperParts {
   /** The peer has a new route, and requests that hang on the old one should be repeated. */
   onMoved(): void;
   /** The old route has then failed a probe, so the transfers on it will not end. */
-  onDeadRoute(): void;
+  onDeadRoute(route: DeadRoute): void;
 }
 
 /** During a detour, the direct link is probed until it works again. */
@@ -199,8 +207,9 @@ export class RouteKeeper {
     link.reroute(route.url, route.relay);
     onMoved();
     if (isSameRoute(old, route)) return;
+    const usedUntil = old.relay === route.relay ? now : Number.POSITIVE_INFINITY;
     this.#giveUpOldProbe = probeRoute(env, link, old, env.electionMs + this.#distanceMs, (isAlive) => {
-      if (!isAlive) onDeadRoute();
+      if (!isAlive) onDeadRoute({ relay: old.relay?.peer, usedUntil });
     });
   }
 

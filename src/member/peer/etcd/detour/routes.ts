@@ -10,7 +10,7 @@ import {
 import { incarnationHeaders } from '../admission.ts';
 import type { EtcdPeerEnvironment } from '../environment.ts';
 import type { EtcdLink } from '../etcd-link.ts';
-import { KEY_HEADER, RELAY_PATH, relayedKindOf, VIA_HEADER } from './relayed-requests.ts';
+import { isPooled, KEY_HEADER, RELAY_PATH, relayedKindOf, VIA_HEADER } from './relayed-requests.ts';
 
 /** Returns a caller whose requests reach `peer` through the member at the other end of `relay`. */
 export function through(
@@ -29,7 +29,7 @@ export function through(
         [KEY_HEADER]: relay.announced?.relayKey ?? '',
       },
       // A request that hangs must not take one of the few connections that are kept for the relay itself.
-      sharesConnection: relayedKindOf(request.path) === 'lease',
+      sharesConnection: isPooled(relayedKindOf(request.path)),
     };
     // The relay's own response says nothing about the peer, so the caller sees only a failed connection.
     let refusal: Failure | undefined;
