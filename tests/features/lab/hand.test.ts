@@ -1,6 +1,6 @@
 /** The Lab under a real hand: slow presses on a running cluster, double clicks, a finger and the keyboard. */
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 import { eventually, skipUnless } from '../../support/harness/index.ts';
 import { LabBrowser, type LabOptions, type LabPage, labObstacle } from './page.ts';
 
@@ -14,6 +14,7 @@ let browser: LabBrowser;
 before(async () => {
   if (skip === false) browser = await LabBrowser.start();
 });
+afterEach(() => browser?.closePages());
 after(() => browser?.stop());
 
 /** The opening cluster, whose leader is member 1, with all panels. */

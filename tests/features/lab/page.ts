@@ -29,6 +29,9 @@ export const CHROMIUM_FLAGS = [
   '--disable-sync',
 ];
 
+/** Playwright's default of 30 s is too short for a browser that draws in software beside other tests. */
+const ACTION_TIMEOUT_MS = 120_000;
+
 export type Language = 'en' | 'zh-CN';
 
 /** `QUOIN_CHROMIUM` names one that is not in the PATH. */
@@ -100,6 +103,7 @@ export class LabBrowser {
       hasTouch: options.hasTouch === true,
       acceptDownloads: true,
     });
+    context.setDefaultTimeout(ACTION_TIMEOUT_MS);
     const { base = this.origin } = options;
     const page = await context.newPage();
     page.on('request', (request) => {
@@ -114,6 +118,11 @@ export class LabBrowser {
   /** An empty page, without the policy of the Lab's server. */
   async blank(): Promise<Page> {
     return (await this.#browser.newContext()).newPage();
+  }
+
+  /** A page that a failed test has left open would keep running, and slow down all later tests. */
+  async closePages(): Promise<void> {
+    await Promise.all(this.#browser.contexts().map((context) => context.close()));
   }
 
   async stop(): Promise<void> {
