@@ -131,10 +131,10 @@ export async function assembleMember<B extends ReplaceableBackend, N extends Pee
 /** Signed tokens carry their own time, and need none. */
 function presenceFileOf(
   { options }: Bootstrapped,
-  { disk, memberDir, logins, closing }: AssemblyPorts<ReplaceableBackend, PeerNetwork>,
+  { disk, memberDir, logins, closing, sink }: AssemblyPorts<ReplaceableBackend, PeerNetwork>,
 ): PresenceFile | undefined {
   if (memberDir === undefined || logins.signer !== undefined) return undefined;
-  const file = new PresenceFile(disk, memberDir, options);
+  const file = new PresenceFile(disk, memberDir, options, sink);
   closing.add(() => file.writing);
   return file;
 }
