@@ -160,7 +160,6 @@ export class Link {
       authority: 'path' in endpoint.address ? 'localhost' : endpoint.name,
       scheme: endpoint.isSecure ? 'https' : 'http',
       flushQueue: this.#flushQueue,
-      keepsDeadlines: true,
       streamWindowBytes: this.#ports.streamWindowBytes,
       keepalive: {
         restsWhenIdle: pingsWhenIdle !== true,

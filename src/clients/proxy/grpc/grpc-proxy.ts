@@ -143,7 +143,13 @@ export class GrpcProxy {
     const onFailure = ({ code, message }: { readonly code: number; readonly message: string }): void =>
       call.finish(code, message);
     const ask = (request: Uint8Array): void => {
-      const forward = new UnaryForward(this.#upstream, { ...forwarded, request, onResponse, onFailure });
+      const forward = new UnaryForward(this.#upstream, {
+        ...forwarded,
+        request,
+        deadlineAt: call.deadlineAt,
+        onResponse,
+        onFailure,
+      });
       call.onCancel = () => forward.cancel();
     };
     const { path, request } = forwarded;

@@ -40,6 +40,10 @@ export interface ServerCall extends PhaseRecorder {
   readonly path: string;
   /** The rest of the caller's `grpc-timeout`, in milliseconds; Infinity without one. */
   readonly timeoutMs: number;
+  /** When that timeout ends, counted from the request's headers. */
+  readonly deadlineAt?: number | undefined;
+  /** True for a call over HTTP/1.1 without a timeout. A proxy may not tell the server that such a caller has left. */
+  readonly mayLeaveUnseen?: boolean | undefined;
   /** When the request of a unary call arrived, if known. */
   readonly arrivedAt?: number | undefined;
   /** Where the caller is, for logs. */

@@ -70,6 +70,28 @@ test('deadlines on both sides', () => {
   assert.deepEqual(p.log.events, ['cancelled']);
 });
 
+test('each call announces its own timeout, although the block of its headers is reused', () => {
+  const p = new Pair();
+  const timeouts = [100, 100, 100, 200, 50.5, Number.POSITIVE_INFINITY, 200];
+  for (const timeoutMs of timeouts) p.call('Later', HELLO, timeoutMs);
+  p.settle();
+  assert.deepEqual(
+    p.log.later.map(({ timeoutMs }) => timeoutMs),
+    timeouts,
+  );
+});
+
+test('a call that the server fails at its deadline has exceeded that deadline', () => {
+  const p = new Pair();
+  p.call('Later', HELLO, 1);
+  p.settle();
+  // The timers of both sides fire later.
+  p.clock.advance(2);
+  p.log.later[0]!.finish(2, 'request timed out');
+  p.settle();
+  assert.deepEqual(p.results, ['4 context deadline exceeded']);
+});
+
 test('cancel reaches the handler', () => {
   const p = new Pair();
   const call = p.call('Later', HELLO);

@@ -22,7 +22,9 @@ import { statusOfReset } from './reset-status.ts';
 import { parseResponseHead, type ResponseHead, statusOfHttp } from './response-head.ts';
 import { hasRoomFor, WaitingCalls } from './waiting-calls.ts';
 
-const NO_METADATA: Metadata = [];
+const NO_METADATA: Metadata = Object.freeze([]);
+
+const DEADLINE_TEXT = 'context deadline exceeded';
 
 export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>, ClientCallOwner {
   readonly #options: ClientOptions;
@@ -140,10 +142,9 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     if (this.#nextId > WINDOW_BYTES_LIMIT) this.#refusal = 'the connection has no stream IDs left';
     call.sendWindow = connection.peer.initialWindowBytes;
     connection.addStream(call);
-    const announcedMs = this.#options.keepsDeadlines === true ? Number.POSITIVE_INFINITY : timeoutMs;
-    const block = this.#blocks.fixed(path, metadata, announcedMs);
+    const block = this.#blocks.fixed(path, metadata, timeoutMs);
     if (block === undefined) {
-      sender.headersFrom(call.id, this.#blocks.extended(path, metadata, announcedMs), false);
+      sender.headersFrom(call.id, this.#blocks.extended(path, metadata, timeoutMs), false);
       return;
     }
     const count = message === undefined ? 0 : MESSAGE_PREFIX_BYTES + message.length;
@@ -364,8 +365,15 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     } else if (status === Status.OK && call.onDone !== undefined && !call.answered) {
       this.#finish(call, Status.INTERNAL, 'no response message before the trailers');
     } else {
-      this.#finish(call, status, message);
+      this.#finishByServer(call, status, message);
     }
+  }
+
+  /** Servers have many ways to end a call at its deadline, and may do so before this side's timer fires. */
+  #finishByServer(call: GrpcClientCall, status: number, message: string): void {
+    const isLate = status !== Status.OK && this.#options.clock.now() >= call.deadlineAt;
+    if (isLate) this.#finish(call, Status.DEADLINE_EXCEEDED, DEADLINE_TEXT);
+    else this.#finish(call, status, message);
   }
 
   #finish(call: GrpcClientCall, status: number, message: string): void {
@@ -392,7 +400,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   onReset(call: GrpcClientCall, errorCode: number): void {
     const text = `stream terminated by RST_STREAM with error code: ${errorCode}`;
     if (errorCode === ErrorCode.REFUSED_STREAM) call.untouched = true;
-    this.#finish(call, statusOfReset(errorCode), text);
+    this.#finishByServer(call, statusOfReset(errorCode), text);
   }
 
   onRoom(): void {}
@@ -439,6 +447,6 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   }
 
   #expire(call: GrpcClientCall): void {
-    if (!call.finished) this.#abort(call, Status.DEADLINE_EXCEEDED, 'context deadline exceeded');
+    if (!call.finished) this.#abort(call, Status.DEADLINE_EXCEEDED, DEADLINE_TEXT);
   }
 }

@@ -17,11 +17,6 @@ export interface ClientOptions {
   readonly keepalive?: KeepaliveOptions;
   /** Receives the round-trip time of each keepalive ping. */
   readonly onRoundTrip?: (ms: number) => void;
-  /**
-   * Enforces deadlines locally instead of sending them. Resetting a late call has the same effect, and saves
-   * encoding one header per call.
-   */
-  readonly keepsDeadlines?: boolean;
   /** One for all connections of a program; without it the connection has its own. */
   readonly flushQueue?: FlushQueue;
   /**

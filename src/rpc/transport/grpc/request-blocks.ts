@@ -14,6 +14,10 @@ interface PathBlock {
   readonly generation: number;
 }
 
+interface FixedBlock extends PathBlock {
+  readonly timeoutMs: number;
+}
+
 /** Never put in a table: an attacker who can add guesses to a table could find them out by the length of blocks. */
 const SECRETS: ReadonlySet<string> = new Set(['token', 'authorization']);
 
@@ -28,7 +32,7 @@ export class RequestBlocks {
   readonly #origin: RequestOrigin;
   readonly #paths = new Map<string, PathBlock>();
   /** Blocks for frozen metadata, such as a token or require-leader, which is the same in every call. */
-  readonly #withMetadata = new WeakMap<Metadata, Map<string, PathBlock>>();
+  readonly #withMetadata = new WeakMap<Metadata, Map<string, FixedBlock>>();
   readonly #scratch = new ByteWriter(512);
 
   constructor(encoder: HpackEncoder, origin: RequestOrigin) {
@@ -53,17 +57,19 @@ export class RequestBlocks {
 
   /** Returns the block of a call whose headers will repeat exactly, or undefined if they will not. */
   fixed(path: string, metadata: Metadata, timeoutMs: number): Uint8Array | undefined {
-    if (timeoutMs !== Number.POSITIVE_INFINITY) return undefined;
-    if (metadata.length === 0) return this.plain(path);
-    if (!Object.isFrozen(metadata)) return undefined;
+    const hasTimeout = timeoutMs !== Number.POSITIVE_INFINITY;
+    if (!hasTimeout && metadata.length === 0) return this.plain(path);
+    // A whole number is probably a client's setting, and not the rest of a deadline.
+    if ((hasTimeout && !Number.isInteger(timeoutMs)) || !Object.isFrozen(metadata)) return undefined;
     let paths = this.#withMetadata.get(metadata);
     const cached = paths?.get(path);
-    if (cached !== undefined && cached.generation === this.#encoder.generation) return cached.bytes;
+    if (cached?.timeoutMs === timeoutMs && cached.generation === this.#encoder.generation)
+      return cached.bytes;
     const bytes = this.extended(path, metadata, timeoutMs).finish();
     if (paths === undefined) this.#withMetadata.set(metadata, (paths = new Map()));
     // A block that inserts fields into the table is valid only once.
     const generation = this.#paths.get(path)?.generation ?? -1;
-    if (paths.size < CACHED_PATHS_MAX) paths.set(path, { bytes, generation });
+    if (paths.size < CACHED_PATHS_MAX) paths.set(path, { bytes, generation, timeoutMs });
     return bytes;
   }
 

@@ -88,10 +88,7 @@ test('readers that fill the limit do not starve a write', () => {
 });
 
 test('calls that time out just after their wait are not taken for a flood of resets', () => {
-  const p = new Pair(
-    { ordinaryCallsMax: () => 512, isOpenEnded: (path) => /Bidi/.test(path) },
-    { keepsDeadlines: true },
-  );
+  const p = new Pair({ ordinaryCallsMax: () => 512, isOpenEnded: (path) => /Bidi/.test(path) });
   p.settle();
   p.client.stream('/test.Echo/Bidi');
   for (let ms = 0; ms < 700; ms++) {

@@ -401,7 +401,8 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     }
     if (this.#isIdle(id)) return this.fail(ErrorCode.PROTOCOL_ERROR, 'HEADERS on an idle stream');
     // Late frames of a stream we have reset are to be expected, others are not.
-    if (this.#resetByUs.has(id) || this.#role === 'client') return this.#idleFrame();
+    if (this.#resetByUs.has(id) || this.#role === 'client')
+      return this.#floods.takeLateFrame() || this.#idleFrame();
     return this.fail(ErrorCode.STREAM_CLOSED, 'HEADERS on a closed stream');
   }
 

@@ -15,7 +15,7 @@ interface Scene extends FakeCluster {
   readonly forward: UnaryForward;
 }
 
-function ask(path: string, memberCount = 3): Scene {
+function ask(path: string, memberCount = 3, timeoutMs = Number.POSITIVE_INFINITY): Scene {
   const clock = new ManualClock();
   const cluster = fakeCluster(memberCount, clock);
   const outcomes: string[] = [];
@@ -23,6 +23,7 @@ function ask(path: string, memberCount = 3): Scene {
     ...traitsOf(path),
     request: new Uint8Array(1),
     metadata: [],
+    deadlineAt: clock.now() + timeoutMs,
     onResponse: (_message, start, end) => outcomes.push(`answer of ${end - start}`),
     onFailure: ({ code, message }) => outcomes.push(`${code} ${message}`),
   });
@@ -50,6 +51,15 @@ test('a write that may have been done is not repeated, one that was refused is',
   refused.clock.advance(100);
   refused.calls[1]!.answer();
   assert.deepEqual(refused.outcomes, ['answer of 0']);
+});
+
+test("each attempt tells its member the rest of the caller's timeout", () => {
+  const { calls, clock } = ask('/etcdserverpb.KV/Put', 3, 2000);
+  clock.advance(500);
+  calls[0]!.fail(Reason.NO_LEADER.code, Reason.NO_LEADER.message);
+  clock.advance(100);
+  assert.equal(calls[0]!.timeoutMs, 2000);
+  assert.ok(calls[1]!.timeoutMs >= 1400 && calls[1]!.timeoutMs < 1500, `${calls[1]!.timeoutMs}`);
 });
 
 test('errors keep their codes and texts, and a call that no member can serve times out', () => {

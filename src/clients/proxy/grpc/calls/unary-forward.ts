@@ -17,6 +17,8 @@ export interface ForwardedCall {
   readonly isOpenEnded: boolean;
   readonly request: Uint8Array;
   readonly metadata: Metadata;
+  /** The caller's deadline. The member must know it, so that no write lands after it. */
+  readonly deadlineAt?: number | undefined;
   /**
    * Returns false to try another member, because this one is not the leader. The last member's response is
    * always used.
@@ -55,7 +57,7 @@ export class UnaryForward {
   }
 
   #attempt(): void {
-    const { path, request, metadata, isRepeatable } = this.#call;
+    const { path, request, metadata, isRepeatable, deadlineAt = Number.POSITIVE_INFINITY } = this.#call;
     this.#giveUp = this.#upstream.reach((link) => {
       const connection = link?.connection;
       if (link === undefined || connection === undefined) {
@@ -66,7 +68,8 @@ export class UnaryForward {
         if (this.#hasEnded) return;
         this.#onDone(link, { code, message, untouched: wire.untouched }, response, start, end);
       };
-      const wire = connection.unary(path, request, metadata, onDone, undefined, isRepeatable);
+      const leftMs = deadlineAt - this.#upstream.clock.now();
+      const wire = connection.unary(path, request, metadata, onDone, leftMs, isRepeatable);
       this.#wire = wire;
     }, this.#tried);
   }
