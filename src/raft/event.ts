@@ -1,7 +1,7 @@
 /** Everything that can happen to a raft node. Time is a tick; nothing else moves it. */
 import type { ConfChange } from './conf-change.ts';
 import type { NodeId } from './entry.ts';
-import type { BatchSerial, Message, ProposedEntry } from './message.ts';
+import type { BatchDeadlines, BatchSerial, Message, ProposedEntry } from './message.ts';
 import type { AppendWork } from './update.ts';
 
 export type RaftEvent =
@@ -18,6 +18,7 @@ export type RaftEvent =
       readonly entries: readonly ProposedEntry[];
       readonly isBound?: boolean;
       readonly serial?: BatchSerial | undefined;
+      readonly deadlines?: BatchDeadlines | undefined;
     }
   /**
    * Proposes a conf change: as V1 (exactly one change, `auto`) if old readers must understand it, otherwise

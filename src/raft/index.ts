@@ -28,6 +28,7 @@ export type { LogStorage } from './log/storage.ts';
 export type {
   AppendMessage,
   AppendResponseMessage,
+  BatchDeadlines,
   BatchSerial,
   HeartbeatMessage,
   HeartbeatResponseMessage,

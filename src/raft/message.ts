@@ -39,6 +39,8 @@ export interface AppendMessage extends Envelope {
   /** The leader's commit index, not clamped to what the follower holds. */
   readonly commit: number;
   readonly entries: readonly Entry[];
+  /** See {@link HeartbeatMessage.timestamp}. */
+  readonly timestamp?: number;
 }
 
 /**
@@ -93,6 +95,8 @@ export interface HeartbeatMessage extends Envelope {
    * The context that a leader of another implementation expects back, as a number; undefined if it sent none.
    */
   readonly echo?: bigint;
+  /** What the leader's monotonic clock showed when this left, in milliseconds. The network adds it, and Raft ignores it. */
+  readonly timestamp?: number;
 }
 
 export interface HeartbeatResponseMessage extends Envelope {
@@ -125,6 +129,16 @@ export interface BatchSerial {
   readonly number: number;
 }
 
+/** Tells the owner of a leader until when it may append each entry of a batch. Raft only carries it. */
+export interface BatchDeadlines {
+  /** The times are on the clock of this term's leader. */
+  readonly term: number;
+  /** In milliseconds, or Infinity for an entry without a deadline. */
+  readonly times: readonly number[];
+  /** The numbers by which the proposer knows the entries. */
+  readonly requestIds: readonly number[];
+}
+
 /** Proposals that a follower forwards to the leader. */
 export interface ProposeMessage extends Envelope {
   readonly kind: 'propose';
@@ -132,6 +146,7 @@ export interface ProposeMessage extends Envelope {
   /** If set, only the leader of this term may append the entries, and no node may relay them. */
   readonly boundTerm?: number;
   readonly serial?: BatchSerial;
+  readonly deadlines?: BatchDeadlines | undefined;
 }
 
 /** A follower's request for a read index (thesis 6.4). */

@@ -163,7 +163,7 @@ export class RaftNode {
       case 'receive':
         return this.#receive(event.message);
       case 'propose':
-        return propose(raft, event.entries, event.isBound, event.serial);
+        return propose(raft, event.entries, event.isBound, event.serial, event.deadlines);
       case 'propose-conf-change':
         return this.#proposeConfChange(event.change, event.v1);
       case 'read-index':

@@ -19,6 +19,8 @@ export interface HttpRequest {
   readonly connection?: object | undefined;
   /** When it arrived, if it may have waited before it was handled. */
   readonly arrivedAt?: number | undefined;
+  /** True unless it came by HTTP/2, or from within the process. */
+  readonly isHttp1?: boolean;
   /** True once the client has ended its side of an HTTP/1.1 connection. */
   readonly isHalfClosed?: boolean;
   /** True if it came by TLS. */

@@ -107,6 +107,14 @@ export class ObservedCall implements StreamCall {
     return this.#call.timeoutMs;
   }
 
+  get deadlineAt(): StreamCall['deadlineAt'] {
+    return this.#call.deadlineAt;
+  }
+
+  get mayLeaveUnseen(): StreamCall['mayLeaveUnseen'] {
+    return this.#call.mayLeaveUnseen;
+  }
+
   get arrivedAt(): StreamCall['arrivedAt'] {
     return this.#call.arrivedAt;
   }

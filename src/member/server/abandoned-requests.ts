@@ -60,12 +60,18 @@ export class AbandonedRequests {
     return this.#earliest(requester.arrivedAt ?? this.#clock.now()) + this.#timeoutMs;
   }
 
+  /** The earliest time at which the client may give up by its own timeout. */
+  clientDeadlineOf({ arrivedAt, timeoutMs, deadlineAt }: Requester, now: number): number {
+    if (timeoutMs === undefined || timeoutMs === Number.POSITIVE_INFINITY) return Number.POSITIVE_INFINITY;
+    const headersAt = (deadlineAt ?? Number.POSITIVE_INFINITY) - timeoutMs;
+    return this.#earliest(Math.min(arrivedAt ?? now, headersAt)) + timeoutMs;
+  }
+
   /** Returns why the request must not be proposed at `now`, if so. */
   refusalOf(requester: Requester, now: number): Refusal | undefined {
     const waitedMs = now - this.#earliest(requester.arrivedAt ?? now);
     const hasLeft = requester.isHalfClosed === true ? waitedMs >= HALF_CLOSE_MS : requester.finished === true;
-    if (hasLeft) return Reason.DEADLINE_EXCEEDED;
-    if (waitedMs >= (requester.timeoutMs ?? Number.POSITIVE_INFINITY)) return Reason.DEADLINE_EXCEEDED;
+    if (hasLeft || now >= this.clientDeadlineOf(requester, now)) return Reason.DEADLINE_EXCEEDED;
     return waitedMs > this.#timeoutMs ? Reason.TIMEOUT : undefined;
   }
 

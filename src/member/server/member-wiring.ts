@@ -7,6 +7,7 @@ import { Applier } from './applier.ts';
 import { LeaderContact } from './away/leader-contact.ts';
 import { TurningAway } from './away/turning-away.ts';
 import { BatchTimes } from './batch-times.ts';
+import { WriteDeadlines } from './deadlines/write-deadlines.ts';
 import { Failover } from './failover/failover.ts';
 import { ForwardedProposals } from './forwarded-proposals.ts';
 import { Handovers, type OwnState } from './handover/handovers.ts';
@@ -68,6 +69,7 @@ export class MemberWiring {
   readonly locks: AbandonedLocks;
   readonly failover: Failover | undefined;
   readonly abandoned: AbandonedRequests;
+  readonly deadlines: WriteDeadlines;
   readonly stalls: DiskStalls;
   readonly contact: LeaderContact;
   readonly turningAway: TurningAway;
@@ -84,7 +86,14 @@ export class MemberWiring {
     const random = (): number => Math.floor((given.random.float() * protocol.entries.requestIds) / 2);
     this.network = given.network ?? NO_NETWORK;
     this.times = new BatchTimes(clock, protocol.entries);
-    this.proposals = new Proposals(random(), protocol.entries, counters, () => memory.plan.queueBytes);
+    const timeoutMs = requestTimeoutFor(options.electionMs);
+    this.proposals = new Proposals(
+      random(),
+      protocol.entries,
+      counters,
+      () => memory.plan.queueBytes,
+      () => clock.now() + timeoutMs,
+    );
     this.forwarded = new ForwardedProposals(counters.refusals, () => memory.plan.forwardedBytes);
     this.reads = new ReadBarrier(BigInt(random()) << 12n, counters, sink);
     const { network, times, proposals } = this;
@@ -122,6 +131,8 @@ export class MemberWiring {
       reads: this.reads,
       sleptTicks: () => this.ticker.sleptTicks,
     });
+    this.abandoned = new AbandonedRequests(clock, timeoutMs);
+    this.deadlines = new WriteDeadlines(parts);
     if (options.waitsForTimeouts !== true)
       this.failover = new Failover(options, {
         ...parts,
@@ -129,8 +140,9 @@ export class MemberWiring {
         stalls: this.stalls,
         locks: this.locks,
         reads: this.reads,
+        abandoned: this.abandoned,
+        deadlines: this.deadlines,
       });
-    this.abandoned = new AbandonedRequests(clock, requestTimeoutFor(options.electionMs));
     this.turningAway = this.#newTurningAway(options, given);
     this.stalledLeader = this.#newStalledLeader(options, given);
     this.ticker = this.#newTicker(options, given, member);

@@ -9,6 +9,7 @@ import type { Credentials, RequestKind } from '../../rpc/wire/index.ts';
 import { Reason, type Refusal } from '../../rpc/wire/index.ts';
 import type { Lease } from '../../store/lease/index.ts';
 import type { AbandonedRequests } from './abandoned-requests.ts';
+import { UNSEEN_REPEAT_MS } from './deadlines/limits.ts';
 import { BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.ts';
 import { MemberCounters } from './member-counters.ts';
 import { overloaded } from './overload.ts';
@@ -22,6 +23,8 @@ export interface QueuedProposal extends ProposedEntry {
   readonly term?: number;
   /** The leases that it expires or checkpoints. */
   readonly leases?: readonly Lease[] | undefined;
+  /** Set for a client's write, which no leader may append from then on. It can only become earlier. */
+  deadline?: number;
 }
 
 /** Ids up to `requestId` were assigned before `time`. */
@@ -39,6 +42,7 @@ export class Proposals {
   readonly #waiting = new RecentMap<Waiter>();
   readonly #counters: MemberCounters;
   readonly #bytesMax: () => number;
+  readonly #timesOutAt: () => number;
   readonly #baseId: number;
   #lastId: number;
   /** The highest id among this run's requests that were applied. */
@@ -55,14 +59,17 @@ export class Proposals {
 
   /**
    * Ids ascend from `baseId`, which is chosen at random at each start. The log also holds ids from other members and
-   * earlier runs, and those must not match a request that waits here.
+   * earlier runs, and those must not match a request that waits here. `timesOutAt` returns the earliest time at which
+   * {@link expire} fails a request that is added now.
    */
   constructor(
     baseId: number,
     entries: EntryFormat,
     counters: MemberCounters = new MemberCounters(),
     bytesMax = (): number => PROPOSAL_BYTES_MAX,
+    timesOutAt = (): number => Number.POSITIVE_INFINITY,
   ) {
+    this.#timesOutAt = timesOutAt;
     this.#entries = entries;
     this.#counters = counters;
     this.#bytesMax = () => Math.min(PROPOSAL_BYTES_MAX, bytesMax());
@@ -115,7 +122,9 @@ export class Proposals {
     const requestId = ++this.#lastId;
     const data = this.#entries.encodeRequest(kind, requestId, credentials, body, start, end);
     this.#queuedBytes += data.length;
-    if (term === undefined) {
+    if ((waiter?.call ?? waiter)?.timeoutMs !== undefined) {
+      this.#queue.push({ kind: EntryKind.NORMAL, data, requestId, deadline: this.#timesOutAt() });
+    } else if (term === undefined) {
       this.#queue.push({ kind: EntryKind.NORMAL, data, requestId });
     } else {
       this.#queue.push({ kind: EntryKind.NORMAL, data, requestId, term, leases });
@@ -158,17 +167,43 @@ export class Proposals {
     return batch.filter(({ term }) => term === undefined || term === leadingTerm);
   }
 
-  /** Removes from a batch, and fails, the requests that must not be proposed any more. */
+  /** Removes from a batch, and fails, the requests that must not be proposed any more. The others get their clients' deadlines. */
   dropAbandoned(batch: QueuedProposal[], abandoned: AbandonedRequests, now: number): void {
     let kept = 0;
     for (let at = 0; at < batch.length; at++) {
       const entry = batch[at]!;
-      const waiter = this.#waiting.get(entry.requestId);
-      const refusal = waiter && abandoned.refusalOf(waiter.call ?? waiter, now);
+      const refusal = this.#judge(entry, abandoned, now);
       if (refusal === undefined) batch[kept++] = entry;
       else this.fail(entry.requestId, refusal);
     }
     if (kept < batch.length) batch.length = kept;
+  }
+
+  #judge(entry: QueuedProposal, abandoned: AbandonedRequests, now: number): Refusal | undefined {
+    const waiter = this.#waiting.get(entry.requestId);
+    const requester = waiter?.call ?? waiter;
+    const refusal = requester && abandoned.refusalOf(requester, now);
+    if (refusal !== undefined || entry.deadline === undefined) return refusal;
+    if (requester === undefined || now >= entry.deadline) return Reason.TIMEOUT_LEADER_FAILED;
+    entry.deadline = Math.min(entry.deadline, abandoned.clientDeadlineOf(requester, now));
+    return undefined;
+  }
+
+  /** Called before a proposal is sent again. Returns its deadline, which is near if its client may have left unseen. */
+  deadlineOfRepeat(entry: QueuedProposal): number {
+    if (entry.deadline === undefined) return Number.POSITIVE_INFINITY;
+    const waiter = this.#waiting.get(entry.requestId);
+    const { mayLeaveUnseen, arrivedAt }: Requester = waiter?.call ?? waiter ?? {};
+    if (mayLeaveUnseen === true && arrivedAt !== undefined)
+      entry.deadline = Math.min(entry.deadline, arrivedAt + UNSEEN_REPEAT_MS);
+    return entry.deadline;
+  }
+
+  /** Fails a write that the leader has dropped for its deadline. */
+  failLate(requestId: number, abandoned: AbandonedRequests, now: number): void {
+    const waiter = this.#waiting.get(requestId);
+    if (waiter !== undefined)
+      this.fail(requestId, abandoned.refusalOf(waiter.call ?? waiter, now) ?? Reason.TIMEOUT);
   }
 
   /** Called while the writes of clients must wait. Returns the entries of leases that this leader has queued in `leadingTerm`. */

@@ -5,9 +5,14 @@ import type { Piece } from '../../base/stdx/index.ts';
 export interface Requester {
   /** True if the caller is gone, so a request that has not started is skipped. Its waiter's `finish` is still called. */
   readonly finished?: boolean;
-  /** When the request arrived, on the member's clock. The request timeout and `timeoutMs` run from then. */
+  /** When the request arrived, on the member's clock. The request timeout runs from then. */
   readonly arrivedAt?: number | undefined;
+  /** The client's timeout. It runs from the request's arrival, or ends at `deadlineAt` if that is earlier. Only a client's call has one. */
   readonly timeoutMs?: number;
+  /** The end of that timeout, counted from the request's headers. */
+  readonly deadlineAt?: number | undefined;
+  /** True if the call names no deadline, and a proxy may hide that its client has left. */
+  readonly mayLeaveUnseen?: boolean | undefined;
   /** True if an HTTP/1.1 client has sent a FIN, which finishes its call although it may not have left. */
   readonly isHalfClosed?: boolean;
   metadata?(name: string): string | undefined;

@@ -16,7 +16,9 @@ export const GO_CLIENT = { 'client-api-version': '3.7' };
 
 export class SimCall implements StreamCall {
   readonly path: string;
-  readonly timeoutMs = Number.POSITIVE_INFINITY;
+  /** The caller sets these two before the call arrives. */
+  timeoutMs = Number.POSITIVE_INFINITY;
+  mayLeaveUnseen = false;
   readonly remoteAddress = 'simulation';
   readonly bufferedBytes = 0;
   finished = false;

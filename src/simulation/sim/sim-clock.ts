@@ -16,7 +16,9 @@ const TIMER_MS_MIN = 1;
 export class SimClock implements Clock {
   readonly #source: TimeSource;
   #rate = 1;
+  #drift = 1;
   #fastestRate = 1;
+  #earlierSkewMs = 0;
   #baseLocal = 0;
   #baseSimulated = 0;
   #wallOffset = 1_700_000_000_000;
@@ -25,16 +27,28 @@ export class SimClock implements Clock {
     this.#source = source;
   }
 
-  /** Local milliseconds that pass in a simulated one, from now on. */
+  /** Local milliseconds that pass in a simulated one, from now on. Any rate but 1 is a fault. */
   setRate(rate: number): void {
+    this.#earlierSkewMs = this.skewMs;
     this.#baseLocal = this.now();
     this.#baseSimulated = this.#source.now();
     this.#rate = rate;
-    this.#fastestRate = Math.max(this.#fastestRate, rate);
+    this.#fastestRate = Math.max(this.#fastestRate, rate * this.#drift);
+  }
+
+  /** Even a healthy clock is off by a small factor. It is set before the run begins. */
+  setDrift(factor: number): void {
+    this.#drift = factor;
+    this.setRate(this.#rate);
   }
 
   get rate(): number {
     return this.#rate;
+  }
+
+  /** All the time that faults have made it gain or lose. */
+  get skewMs(): number {
+    return this.#earlierSkewMs + (this.#source.now() - this.#baseSimulated) * Math.abs(this.#rate - 1);
   }
 
   /** The greatest rate so far. */
@@ -47,7 +61,7 @@ export class SimClock implements Clock {
   }
 
   now(): number {
-    return this.#baseLocal + (this.#source.now() - this.#baseSimulated) * this.#rate;
+    return this.#baseLocal + (this.#source.now() - this.#baseSimulated) * this.#rate * this.#drift;
   }
 
   wallTime(): number {
@@ -56,7 +70,7 @@ export class SimClock implements Clock {
 
   setTimer(ms: number, fn: () => void): Timer {
     let cancelled = false;
-    this.#source.later(Math.max(ms, TIMER_MS_MIN) / this.#rate, 'timer', () => {
+    this.#source.later(Math.max(ms, TIMER_MS_MIN) / (this.#rate * this.#drift), 'timer', () => {
       if (!cancelled) fn();
     });
     return {

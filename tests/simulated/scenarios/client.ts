@@ -3,6 +3,7 @@
 import { decodeLossless, encodeUtf8 } from '../../../src/base/stdx/index.ts';
 import * as wire from '../../../src/rpc/wire/index.ts';
 import type { SimHost } from '../../../src/simulation/sim/index.ts';
+import type { SimCall } from '../../../src/simulation/sim/sim-call.ts';
 
 const TIMEOUT_MS = 10_000;
 const ROOT = { name: 'root', password: 'secret' };
@@ -12,6 +13,8 @@ interface Codec<T> {
   toBytes(message: T): Uint8Array;
   decode(bytes: Uint8Array): T;
 }
+
+type Traits = Partial<Pick<SimCall, 'timeoutMs' | 'mayLeaveUnseen'>>;
 
 export class Client {
   readonly #host: SimHost;
@@ -26,6 +29,7 @@ export class Client {
     response: Codec<R>,
     fields: Partial<Q>,
     token?: string,
+    traits: Traits = {},
   ): Promise<R> {
     const host = this.#host;
     return new Promise((resolve, reject) => {
@@ -43,6 +47,7 @@ export class Client {
         },
         token,
       );
+      Object.assign(call, traits);
       host.parts.queue.after(TIMEOUT_MS, 'timer', () => {
         if (!call.finished) call.cancel();
         reject(new Error('deadline exceeded'));
@@ -53,6 +58,15 @@ export class Client {
   put(key: string, value: string, lease = 0n) {
     const fields = { key: encodeUtf8(key), value: encodeUtf8(value), lease };
     return this.#call('KV/Put', wire.PutRequest, wire.PutResponse, fields);
+  }
+
+  /** Resolves with `OK`, or with the error's text. The client keeps waiting after its deadline, so that it learns the outcome. */
+  tryPut(key: string, value: string, traits: Traits): Promise<string> {
+    const fields = { key: encodeUtf8(key), value: encodeUtf8(value) };
+    return this.#call('KV/Put', wire.PutRequest, wire.PutResponse, fields, undefined, traits).then(
+      () => 'OK',
+      (error) => error.message,
+    );
   }
 
   /** Begins a put, and returns the function with which its client leaves. */

@@ -4,6 +4,7 @@ import { AUTOPILOT_MUTANTS } from './autopilot-mutants.ts';
 import { BACKUP_MUTANTS } from './backup-mutants.ts';
 import { CLUSTER_MUTANTS, type ClusterMutant } from './cluster-mutants.ts';
 import { DAMAGE_MUTANTS } from './damage-mutants.ts';
+import { DEADLINE_MUTANTS } from './deadline-mutants.ts';
 import { ETCD_MUTANTS } from './etcd-mutants.ts';
 import { FAILOVER_MUTANTS } from './failover-mutants.ts';
 import { LATENCY_MUTANTS } from './latency-mutants.ts';
@@ -35,6 +36,7 @@ export const PATCHING_MUTANTS: readonly ClusterMutant[] = [
   ...BACKUP_MUTANTS,
   ...FAILOVER_MUTANTS,
   ...LINK_MUTANTS,
+  ...DEADLINE_MUTANTS,
   ...LATENCY_MUTANTS,
   ...PRIORITY_MUTANTS,
   ...RENEWAL_MUTANTS,

@@ -70,8 +70,8 @@ export const ETCD_MUTANTS: readonly ClusterMutant[] = [
       },
       {
         file: 'member/server/member-wiring',
-        find: 'new Proposals(random(), ',
-        replace: 'new Proposals(random() % 1, ',
+        find: 'random(),\n      protocol.entries',
+        replace: '0, protocol.entries',
       },
     ],
   },

@@ -18,7 +18,7 @@ export const LINK_MUTANTS: readonly ClusterMutant[] = [
     patches: [
       {
         file: 'member/server/failover/proposal-retries',
-        find: '&& proposals.isWanted(requestId, abandoned, now)',
+        find: '|| !proposals.isWanted(requestId, abandoned, now)',
         replace: '',
       },
     ],

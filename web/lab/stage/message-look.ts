@@ -24,6 +24,7 @@ const SHAPES: Readonly<Record<MessageView['kind'], MessageShape>> = {
   'leader-lost': 'request',
   'cpu-request': 'request',
   'lock-abandoned': 'request',
+  'write-dropped': 'request',
   'cpu-response': 'request',
   health: 'request',
   handover: 'request',

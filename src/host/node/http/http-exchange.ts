@@ -66,6 +66,10 @@ export class HttpExchange implements HttpRequest {
     return pairs;
   }
 
+  get isHttp1(): boolean {
+    return true;
+  }
+
   get isHalfClosed(): boolean {
     return this.#request.socket.readableEnded;
   }

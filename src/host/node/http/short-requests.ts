@@ -78,6 +78,10 @@ class ShortRequest implements HttpRequest {
     return this.connection.remoteAddress;
   }
 
+  get isHttp1(): boolean {
+    return true;
+  }
+
   get isHalfClosed(): boolean {
     return this.connection.isHalfClosed;
   }

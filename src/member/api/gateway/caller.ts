@@ -43,7 +43,7 @@ export interface Caller {
   readonly remoteAddress: string;
   readonly origin?: ServerCall['origin'];
   readonly source?: object | undefined;
-  readonly request?: Pick<HttpRequest, 'arrivedAt' | 'isHalfClosed'>;
+  readonly request?: Pick<HttpRequest, 'arrivedAt' | 'isHalfClosed' | 'isHttp1'>;
   /** Infinity without a deadline, and zero or less if it has passed. */
   readonly timeoutMs: number;
   metadata(name: string): string | undefined;

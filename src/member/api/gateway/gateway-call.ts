@@ -88,6 +88,14 @@ export class GatewayCall implements StreamCall {
     return this.#parts.caller.timeoutMs;
   }
 
+  get deadlineAt(): number {
+    return this.#startedAt + this.timeoutMs;
+  }
+
+  get mayLeaveUnseen(): boolean {
+    return this.#parts.caller.request?.isHttp1 === true && this.timeoutMs === Number.POSITIVE_INFINITY;
+  }
+
   get arrivedAt(): number {
     return this.#parts.caller.request?.arrivedAt ?? Math.max(this.#startedAt, this.dispatchedAt);
   }

@@ -212,6 +212,22 @@ describe('unary methods', () => {
     assert.equal(answered.clock.timers[0]!.live, false, 'the timer of an answered call is gone');
   });
 
+  test('only a client over HTTP/1.1 that names no deadline may leave unseen', () => {
+    const mayLeaveUnseen = (isHttp1: boolean, headers: Record<string, string>) => {
+      let call: ServerCall | undefined;
+      const exchange = new Exchange({ [PUT]: unary((each) => void (call = each)) }, '/v3/kv/put', {
+        headers,
+      });
+      Object.assign(exchange.request, { isHttp1 });
+      exchange.send('{}');
+      return call!.mayLeaveUnseen;
+    };
+    assert.deepEqual(
+      [mayLeaveUnseen(true, {}), mayLeaveUnseen(true, { 'Grpc-Timeout': '2S' }), mayLeaveUnseen(false, {})],
+      [true, false, false],
+    );
+  });
+
   test('a client that disconnects cancels the call, and gets no response', () => {
     let call: ServerCall | undefined;
     let cancelled = 0;

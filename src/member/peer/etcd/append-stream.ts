@@ -46,13 +46,14 @@ export class AppendStreamWriter {
     return this.#position.isContinuedBy(message);
   }
 
-  write(pieces: PieceWriter, message: AppendMessage): void {
+  /** Only a whole message has room for a timestamp. The first of each term is one. */
+  write(pieces: PieceWriter, message: AppendMessage, timestamp?: () => number): void {
     const isContinuation = this.#position.isContinuedBy(message);
     this.#position.follow(message);
     pieces.makeRoom(1 + LENGTH_BYTES);
     pieces.out.byte(isContinuation ? CONTINUATION : WHOLE);
     if (!isContinuation) {
-      writeMessage(pieces, message, true);
+      writeMessage(pieces, message, true, timestamp?.());
       return;
     }
     writeLength(pieces.out, message.entries.length);

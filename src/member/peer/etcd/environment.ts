@@ -26,4 +26,6 @@ export interface EtcdPeerEnvironment {
   readonly counters: PeerCounterTable;
   readonly flushQueue: FlushQueue;
   readonly electionMs: number;
+  /** Returns the time for a heartbeat or an append, or 0 if this member does not honour the deadlines of writes. */
+  readonly timestamp?: () => number;
 }

@@ -83,6 +83,7 @@ export class EtcdPeerNetwork {
       log: new PeerLog(clock, log),
       counters: this.counters,
       flushQueue: new FlushQueue(clock),
+      timestamp: () => (this.#receiver?.failover === undefined ? 0 : clock.now()),
     };
     this.#book.setRemotes(remotes);
     this.#detours = new Detours({

@@ -26,7 +26,11 @@ export const NOTICE_TYPES = {
   health: 103,
   handover: 104,
   'lock-abandoned': 105,
+  'write-dropped': 106,
 } as const;
+
+/** Timestamps and deadlines travel in whole microseconds. */
+export const MICROSECONDS_PER_MS = 1000;
 
 /** The context of a vote request whose campaign the current leader asked for. */
 export const CAMPAIGN_TRANSFER = encodeUtf8('CampaignTransfer');

@@ -53,6 +53,18 @@ test(`a damaged message is malformed, another one or none (seed ${SEED})`, () =>
   }
 });
 
+test('deadlines travel in whole microseconds, and never become later or get lost', () => {
+  const entries = [1, 2, 3].map((byte) => ({ kind: EntryKind.NORMAL, data: Uint8Array.of(byte) }));
+  const proposal = (times: number[]): Message => ({
+    ...{ kind: 'propose', from: 1n, to: 2n, entries },
+    deadlines: { term: 5, times, requestIds: [7, 8, 9] },
+  });
+  assert.deepEqual(
+    decode(encode(proposal([1e10 + 0.0019, Number.POSITIVE_INFINITY, -3]))),
+    proposal([1e10 + 0.001, Number.POSITIVE_INFINITY, 0.001]),
+  );
+});
+
 test('a read round travels with a heartbeat and returns, also through an etcd member', () => {
   const ends = { from: 1n, to: 2n, term: 3 };
   const heartbeat = decode(encode({ kind: 'heartbeat', ...ends, commit: 4, readRound: 77 }));

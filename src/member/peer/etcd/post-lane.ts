@@ -53,7 +53,7 @@ export class PostLane {
   }
 
   #post(server: string, message: Message): void {
-    writeMessage(this.#pieces, message, false);
+    writeMessage(this.#pieces, message, false, this.#env.timestamp?.());
     const body = concatBytes(this.#pieces.take());
     const headers = { ...requestHeaders(this.#env), 'Content-Type': 'application/protobuf' };
     const counters = this.#env.counters.of(message.to);

@@ -1,11 +1,26 @@
 /** Decodes Raft messages from any version of etcd. See `write-message.ts` for the format. */
 
 import { type ByteReader, EMPTY_BYTES, equalBytes, MalformedError } from '../../../base/stdx/index.ts';
-import { type Entry, type Message, NOBODY } from '../../../raft/index.ts';
+import {
+  type AppendMessage,
+  type BatchDeadlines,
+  type Entry,
+  type HeartbeatMessage,
+  type Message,
+  NOBODY,
+  type ProposeMessage,
+} from '../../../raft/index.ts';
 import { HANDOVER_REASONS, HEALTH_STATES, type PeerNotice } from '../../server/index.ts';
 import { readEntry, readNumber } from './entry-codec.ts';
 import { ENTRIES_MAX } from './limits.ts';
-import { CAMPAIGN_TRANSFER, contextOf, ENTRIES, NOTICE_TYPES, Type } from './message-format.ts';
+import {
+  CAMPAIGN_TRANSFER,
+  contextOf,
+  ENTRIES,
+  MICROSECONDS_PER_MS,
+  NOTICE_TYPES,
+  Type,
+} from './message-format.ts';
 import { readSnapshot } from './snapshot-codec.ts';
 
 const MAX_SAFE = BigInt(Number.MAX_SAFE_INTEGER);
@@ -89,11 +104,29 @@ function heartbeatResponse({ from, to, term, context }: Fields): Message {
   return { kind, from, to, term, readRound: echo <= MAX_SAFE ? Number(echo) : 0, echo };
 }
 
-function proposal({ from, to, term, logTerm, index, entries: placed }: Fields): Message {
-  const entries = placed.map(({ kind, data }) => ({ kind, data }));
-  if (term === 0) return { kind: 'propose', from, to, entries };
-  if (index === 0) return { kind: 'propose', from, to, entries, boundTerm: term };
-  return { kind: 'propose', from, to, entries, boundTerm: term, serial: { run: logTerm, number: index } };
+type Draft<M> = { -readonly [K in keyof M]: M[K] };
+
+function stamped(message: Draft<AppendMessage | HeartbeatMessage>, { rejectHint }: Fields): Message {
+  if (rejectHint !== 0) message.timestamp = rejectHint / MICROSECONDS_PER_MS;
+  return message;
+}
+
+function deadlinesOf({ commit, entries }: Fields): BatchDeadlines {
+  return {
+    term: commit,
+    times: entries.map(({ index }) => (index === 0 ? Number.POSITIVE_INFINITY : index / MICROSECONDS_PER_MS)),
+    requestIds: entries.map(({ term }) => term),
+  };
+}
+
+function proposal(fields: Fields): Message {
+  const { from, to, term, logTerm, index } = fields;
+  const entries = fields.entries.map(({ kind, data }) => ({ kind, data }));
+  const message: Draft<ProposeMessage> = { kind: 'propose', from, to, entries };
+  if (term !== 0) message.boundTerm = term;
+  if (term !== 0 && index !== 0) message.serial = { run: logTerm, number: index };
+  if (fields.commit !== 0) message.deadlines = deadlinesOf(fields);
+  return message;
 }
 
 function noticeOf(fields: Fields): PeerNotice | undefined {
@@ -104,6 +137,8 @@ function noticeOf(fields: Fields): PeerNotice | undefined {
   if (type === NOTICE_TYPES['cpu-response']) return { kind: 'cpu-response', from, to, term, percent: index };
   if (type === NOTICE_TYPES['lock-abandoned'])
     return { kind: 'lock-abandoned', from, to, term, key: fields.context, createRevision: index };
+  if (type === NOTICE_TYPES['write-dropped'])
+    return { kind: 'write-dropped', from, to, term, requestId: index };
   const [health, reason] = [HEALTH_STATES[index], HANDOVER_REASONS[index]];
   if (type === NOTICE_TYPES.health && health !== undefined)
     return {
@@ -139,7 +174,10 @@ export function readMessage(
     case Type.APP: {
       const { commit, entries } = fields;
       checkPlaces(entries, index);
-      return { kind: 'append', from, to, term, prevIndex: index, prevTerm: logTerm, commit, entries };
+      return stamped(
+        { kind: 'append', from, to, term, prevIndex: index, prevTerm: logTerm, commit, entries },
+        fields,
+      );
     }
     case Type.APP_RESP: {
       const { rejectHint: hintIndex } = fields;
@@ -158,8 +196,12 @@ export function readMessage(
     }
     case Type.HEARTBEAT: {
       const { commit, context } = fields;
-      if (context.length === 0) return { kind: 'heartbeat', from, to, term, commit, readRound: 0 };
-      return { kind: 'heartbeat', from, to, term, commit, readRound: 0, echo: contextOf(context) };
+      if (context.length === 0)
+        return stamped({ kind: 'heartbeat', from, to, term, commit, readRound: 0 }, fields);
+      return stamped(
+        { kind: 'heartbeat', from, to, term, commit, readRound: 0, echo: contextOf(context) },
+        fields,
+      );
     }
     case Type.HEARTBEAT_RESP:
       return heartbeatResponse(fields);

@@ -67,7 +67,8 @@ export class StreamSender implements Flushable {
       return true;
     }
     if (this.#isRepetition(message)) return true;
-    writeMessage(pieces, message, true);
+    const isOfLeader = message.kind === 'heartbeat' || message.kind === 'append';
+    writeMessage(pieces, message, true, isOfLeader ? this.#env.timestamp?.() : 0);
     // Heartbeats are all that an idle member sends, so they do without the deferred call.
     const isHeartbeat = message.kind === 'heartbeat' || message.kind === 'heartbeat-response';
     if (isHeartbeat && !this.#isDue) this.flush();
@@ -101,7 +102,7 @@ export class StreamSender implements Flushable {
   }
 
   #writeAppend(message: AppendMessage): void {
-    this.#appends.write(this.#pieces, message);
+    this.#appends.write(this.#pieces, message, this.#env.timestamp);
     this.#due();
   }
 

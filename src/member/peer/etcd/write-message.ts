@@ -1,7 +1,8 @@
 /**
  * Encodes Raft messages as etcd does: `Message {1 type, 2 to, 3 from, 4 term, 5 log term, 6 index, 7 entries, 8 commit,
  * 9 snapshot, 10 reject, 11 reject hint, 12 context}`. Like etcd 3.7, this writes fields in order and omits zeros. The
- * decoder accepts the encoding of any version.
+ * decoder accepts the encoding of any version. Timestamps and deadlines take fields that etcd ignores in those messages
+ * (docs/decisions/0028-deadlines-of-writes.md).
  */
 
 import {
@@ -22,11 +23,17 @@ import {
 } from '../../../raft/index.ts';
 import { HANDOVER_REASONS, HEALTH_STATES, type PeerNotice } from '../../server/index.ts';
 import { entryLength, writeEntry } from './entry-codec.ts';
-import { CAMPAIGN_TRANSFER, contextBytes, ENTRIES, NOTICE_TYPES, Type } from './message-format.ts';
+import {
+  CAMPAIGN_TRANSFER,
+  contextBytes,
+  ENTRIES,
+  MICROSECONDS_PER_MS,
+  NOTICE_TYPES,
+  Type,
+} from './message-format.ts';
 import { writeSnapshot } from './snapshot-codec.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
-const UNPLACED = { term: 0, index: 0 };
 
 /** The size of a frame's length prefix. */
 export const LENGTH_BYTES = 8;
@@ -43,6 +50,10 @@ const tail = new ByteWriter(64);
 
 function readEntryOf(context: bigint): ProposedEntry {
   return { kind: EntryKind.NORMAL, data: contextBytes(context) };
+}
+
+function toMicroseconds(ms: number): number {
+  return Math.floor(ms * MICROSECONDS_PER_MS);
 }
 
 function writeEnvelope(type: number, to: bigint, from: bigint, term: number): void {
@@ -66,13 +77,14 @@ function writeRound({ echo, readRound }: HeartbeatMessage | HeartbeatResponseMes
 }
 
 /** Fills {@link head} and {@link tail}; returns the entries between them. */
-function writeFields(message: Message): readonly ProposedEntry[] {
+function writeFields(message: Message, timestamp: number): readonly ProposedEntry[] {
   const { kind, to, from } = message;
   switch (kind) {
     case 'append':
       writeEnvelope(Type.APP, to, from, message.term);
       writeLogPosition(message.prevTerm, message.prevIndex);
       tail.intField(8, message.commit);
+      tail.intField(11, toMicroseconds(timestamp));
       return message.entries;
     case 'append-response':
       writeEnvelope(Type.APP_RESP, to, from, message.term);
@@ -94,6 +106,7 @@ function writeFields(message: Message): readonly ProposedEntry[] {
     case 'heartbeat':
       writeEnvelope(Type.HEARTBEAT, to, from, message.term);
       tail.intField(8, message.commit);
+      tail.intField(11, toMicroseconds(timestamp));
       writeRound(message);
       return NO_ENTRIES;
     case 'heartbeat-response':
@@ -113,6 +126,7 @@ function writeFields(message: Message): readonly ProposedEntry[] {
     case 'propose':
       writeEnvelope(Type.PROP, to, from, message.boundTerm ?? 0);
       if (message.serial !== undefined) writeLogPosition(message.serial.run, message.serial.number);
+      tail.intField(8, message.deadlines?.term ?? 0);
       return message.entries;
     case 'read-index':
       writeEnvelope(Type.READ_INDEX, to, from, 0);
@@ -130,31 +144,48 @@ function writeFields(message: Message): readonly ProposedEntry[] {
   }
 }
 
-function entryLengthIn(message: Message, entry: ProposedEntry): number {
-  // Proposals have no index or term yet.
-  if (message.kind !== 'append') return entryLength(entry, 0, 0);
-  const { term, index } = entry as Entry;
-  return entryLength(entry, term, index);
+/** A proposed entry has no term yet, so its request ID takes that place. */
+function termOf(message: Message, at: number): number {
+  if (message.kind === 'append') return message.entries[at]!.term;
+  return message.kind === 'propose' ? (message.deadlines?.requestIds[at] ?? 0) : 0;
 }
 
-/** Writes the message and returns its length. With `isFramed`, that length precedes it in 8 bytes. */
-export function writeMessage(pieces: PieceWriter, message: Message, isFramed: boolean): number {
+/** A proposed entry has no index yet, so its deadline takes that place. Zero means that it has none. */
+function indexOf(message: Message, at: number): number {
+  if (message.kind === 'append') return message.entries[at]!.index;
+  if (message.kind !== 'propose' || message.deadlines === undefined) return 0;
+  const time = message.deadlines.times[at]!;
+  return time === Number.POSITIVE_INFINITY ? 0 : Math.max(1, toMicroseconds(time));
+}
+
+/**
+ * Writes the message and returns its length. With `isFramed`, that length precedes it in 8 bytes. A heartbeat or an append
+ * carries the timestamp, unless it is 0.
+ */
+export function writeMessage(
+  pieces: PieceWriter,
+  message: Message,
+  isFramed: boolean,
+  timestamp = 0,
+): number {
   head.resetWithin(HEAD_BYTES_KEPT);
   tail.reset();
-  const entries = writeFields(message);
+  const entries = writeFields(message, timestamp);
   let length = head.len + tail.len;
-  for (const entry of entries) {
-    const bytes = entryLengthIn(message, entry);
+  for (let at = 0; at < entries.length; at++) {
+    const bytes = entryLength(entries[at]!, termOf(message, at), indexOf(message, at));
     length += 1 + varintLength(bytes) + bytes;
   }
   pieces.makeRoom(LENGTH_BYTES + head.len);
   if (isFramed) writeLength(pieces.out, length);
   pieces.out.raw(head.buf, 0, head.len);
-  for (const entry of entries) {
+  for (let at = 0; at < entries.length; at++) {
+    const entry = entries[at]!;
+    const term = termOf(message, at);
+    const index = indexOf(message, at);
     pieces.makeRoom(ENTRY_KEY_BYTES);
     pieces.out.byte(ENTRIES);
-    pieces.out.varint(entryLengthIn(message, entry));
-    const { term, index } = message.kind === 'append' ? (entry as Entry) : UNPLACED;
+    pieces.out.varint(entryLength(entry, term, index));
     writeEntry(pieces, entry, term, index);
   }
   pieces.makeRoom(tail.len);
@@ -178,7 +209,7 @@ export function writeNotice(pieces: PieceWriter, notice: PeerNotice): void {
   } else if (notice.kind === 'lock-abandoned') {
     writeLogPosition(0, notice.createRevision);
     head.bytesField(12, notice.key);
-  }
+  } else if (notice.kind === 'write-dropped') writeLogPosition(0, notice.requestId);
   pieces.makeRoom(LENGTH_BYTES + head.len);
   writeLength(pieces.out, head.len);
   pieces.out.raw(head.buf, 0, head.len);

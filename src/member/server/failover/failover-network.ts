@@ -50,6 +50,12 @@ export interface LockAbandonedNotice extends NoticeEnvelope {
   readonly createRevision: number;
 }
 
+/** The leader has not appended this forwarded write, because its deadline had passed. */
+export interface WriteDroppedNotice extends NoticeEnvelope {
+  readonly kind: 'write-dropped';
+  readonly requestId: number;
+}
+
 /**
  * A message that is not part of Raft. It may be lost or late without harm to safety. A reader skips kinds that it does
  * not know.
@@ -60,7 +66,8 @@ export type PeerNotice =
   | CpuResponseNotice
   | HealthNotice
   | HandoverNotice
-  | LockAbandonedNotice;
+  | LockAbandonedNotice
+  | WriteDroppedNotice;
 
 /**
  * How proposals can reach a leader. A `bound` one is appended in its term or never. An `unbound` one may be relayed to any

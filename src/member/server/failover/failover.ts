@@ -1,6 +1,7 @@
 /** Keeps a failing leader from reaching the clients. This connects the three parts (docs/decisions/0017-failover.md). */
 import type { Message } from '../../../raft/index.ts';
 import type { AbandonedLocks } from '../abandoned-locks.ts';
+import type { AbandonedRequests } from '../abandoned-requests.ts';
 import type { Handovers } from '../handover/handovers.ts';
 import type { MemberOptions, MemberParts } from '../member-parts.ts';
 import type { ReadBarrier } from '../read-barrier.ts';
@@ -15,6 +16,7 @@ export type FailoverParts = EarlyElectionParts &
   Pick<MemberParts, 'processor' | 'machine'> & {
     readonly handovers: Handovers;
     readonly locks: AbandonedLocks;
+    readonly abandoned: AbandonedRequests;
     readonly reads: Pick<ReadBarrier, 'awaitsEntries' | 'askAgain'>;
   };
 
@@ -67,12 +69,14 @@ export class Failover implements FailoverReceiver {
   }
 
   notice(notice: PeerNotice): void {
+    const { proposals, abandoned, clock } = this.#parts;
     this.#parts.advance(() => {
       if (notice.kind === 'leader-lost') this.#election?.noteReport(notice);
       else if (notice.kind === 'cpu-request') this.#starved?.respond(notice);
       else if (notice.kind === 'cpu-response') this.#starved?.noteResponse(notice);
       else if (notice.kind === 'health') this.#parts.handovers.noteHealth(notice);
       else if (notice.kind === 'lock-abandoned') this.#parts.locks.accept(notice.key, notice.createRevision);
+      else if (notice.kind === 'write-dropped') proposals.failLate(notice.requestId, abandoned, clock.now());
       else this.#parts.handovers.noteHandover(notice);
     });
   }

@@ -24,6 +24,7 @@ function loseWithLeader(
   const retries = new ProposalRetries(1000, {
     ...{ node, machine, proposals, entries: { name: 'etcd' }, network: { connectedSince: () => 0 } },
     clock: { now: () => now },
+    deadlines: { of: () => undefined, areHonoured: false },
     readBarrier() {},
     schedule() {},
   });
@@ -93,10 +94,16 @@ function followerWithBrokenLink() {
     if (entries.length > 0) batches.push([serial.number, ...entries.map(({ requestId }) => requestId)]);
   };
   const node = { role: 'follower', leader: 2n, term: 2, step };
-  const parts = { node, clock, proposals, network: { failover: link, connectedSince: () => 0 } };
+  const deadlines = { of: () => undefined, areHonoured: false };
+  const parts = { node, clock, proposals, deadlines, network: { failover: link, connectedSince: () => 0 } };
   const retries = new ProposalRetries(1000, parts as unknown as ProposalRetriesParts);
-  const send = (count: number, isBound = true) => {
-    const waiters = Array.from({ length: count }, () => ({ reply() {}, finish() {}, finished: false }));
+  const send = (count: number, isBound = true, call = {}) => {
+    const waiters = Array.from({ length: count }, () => ({
+      ...call,
+      reply() {},
+      finish() {},
+      finished: false,
+    }));
     for (const waiter of waiters) proposals.add(RequestKind.PUT, EMPTY_BYTES, 0, 0, waiter);
     retries.noteSent(proposals.takeBatch(), isBound, isBound ? retries.nextSerial() : undefined);
     return waiters;
@@ -171,4 +178,15 @@ test('a leader admits each batch of each run once, and none after a later one', 
     ].map(admits),
     [false, true],
   );
+});
+
+test('a leader without deadlines gets the write of a client that may leave unseen again only for half a second', () => {
+  const { clock, send, resent } = followerWithBrokenLink();
+  const call = { arrivedAt: clock.now(), timeoutMs: Number.POSITIVE_INFINITY };
+  send(1, true, { ...call, mayLeaveUnseen: true });
+  send(1, true, call);
+  clock.advance(499);
+  assert.equal(resent().length, 2);
+  clock.advance(1);
+  assert.deepEqual(resent(), [[2, 2]]);
 });

@@ -54,6 +54,7 @@ function valuesOf(message: PeerMessage, directory: Directory): Readonly<Record<s
       return { lastIndex: message.lastIndex, lastTerm: message.lastTerm };
     case 'cpu-request':
     case 'lock-abandoned':
+    case 'write-dropped':
       return {};
     case 'cpu-response':
       return { percent: message.percent };

@@ -2,6 +2,7 @@
 
 import { Prng } from '../../../base/stdx/index.ts';
 import type { RaftEvent } from '../../../raft/index.ts';
+import { DeadlineCheck } from '../check/deadline-check.ts';
 import { ProposalCheck } from '../check/proposal-check.ts';
 import type { EventQueue } from '../event-queue.ts';
 import type { FaultCounts } from '../fault-counts.ts';
@@ -27,6 +28,9 @@ export interface FailoverNemesisParts {
   readonly priorities: boolean | undefined;
 }
 
+/** The share by which NTP may slew a healthy clock. */
+const DRIFT_MAX = 0.0005;
+
 /** Returns a priority for each machine, or none. */
 function drawPriorities({ seed, hosts, priorities }: FailoverNemesisParts): readonly number[] {
   const prng = new Prng(seed ^ 0x2c1b3c6d);
@@ -40,6 +44,7 @@ export class FailoverNemesis {
   readonly #rollbackChance: number;
   readonly #crashChance: number;
   readonly #priorities: readonly number[];
+  readonly #deadlines: DeadlineCheck;
   #active = true;
 
   constructor(parts: FailoverNemesisParts) {
@@ -49,7 +54,10 @@ export class FailoverNemesis {
     this.#crashChance = this.#prng.pick([0, 0, 0.1, 0.3]);
     this.#priorities = drawPriorities(parts);
     if (this.#priorities.length > 0) parts.counts.runsWithPriorities++;
+    this.#deadlines = new DeadlineCheck(parts.hosts, parts.fail);
+    const drifts = new Prng(parts.seed ^ 0x27d4eb2f);
     for (const host of parts.hosts) {
+      host.clock.setDrift(1 + drifts.pick([-DRIFT_MAX, 0, DRIFT_MAX]));
       this.#drawOverrides(host);
       host.onOpened = (opened) => this.#noteOpened(host, opened);
     }
@@ -93,6 +101,7 @@ export class FailoverNemesis {
       counts.repeatedProposals++;
       this.#maybeCrash(host, 1 / 4);
     });
+    this.#deadlines.follow(host, opened);
     if (this.#priorities.length > 0) this.#countHandovers(opened);
     if (this.#crashChance > 0) opened.node.wrap({ after: (event) => this.#noteStep(host, event) });
   }

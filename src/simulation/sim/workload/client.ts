@@ -76,6 +76,8 @@ export function send(parts: ClientParts, attempt: Attempt, done: (operation: Ope
   };
   const call = host.call(KV_METHODS[request.kind], bytesOf(request), listener, attempt.user);
   if (operation.id % 2 === 0) call.fields = GO_CLIENT;
+  if (operation.id % 3 !== 0) call.timeoutMs = timeoutMs;
+  else call.mayLeaveUnseen = operation.id % 2 === 1;
   if (timeoutMs === Number.POSITIVE_INFINITY) return;
   queue.after(timeoutMs, 'client-timeout', () => {
     if (call.finished) return;

@@ -35,6 +35,7 @@ import {
   ResponseBuilder,
   unlessLoading,
 } from '../../../../store/state-machine/index.ts';
+import type { Requester } from '../../../server/index.ts';
 import { certifiedCaller, tokenOf } from '../auth/credentials.ts';
 import { type ApiContext, emptyScratch } from '../context.ts';
 import { refusalBefore } from '../propose.ts';
@@ -137,8 +138,7 @@ export class CallerKv {
   ): void {
     const { call } = this;
     const isCleanUp = staleAt !== undefined;
-    // A later write may follow the wait for a lock, so its timeout runs from now.
-    const origin = this.#hasProposed ? { arrivedAt: this.context.member.clock.now() } : { call };
+    const origin = this.#hasProposed ? this.#laterWrite() : { call };
     this.#hasProposed = true;
     this.#identify((caller) => {
       const refusal =
@@ -160,6 +160,19 @@ export class CallerKv {
       };
       this.context.member.propose(kind, body, 0, body.length, waiter, caller);
     }, refused);
+  }
+
+  /** A later write may follow the wait for a lock, so the request timeout runs from now. The client's deadline stays. */
+  #laterWrite(): Requester {
+    const { clock, abandoned } = this.context.member;
+    const { timeoutMs, mayLeaveUnseen } = this.call;
+    const arrivedAt = clock.now();
+    return {
+      arrivedAt,
+      timeoutMs,
+      mayLeaveUnseen,
+      deadlineAt: abandoned.clientDeadlineOf(this.call, arrivedAt),
+    };
   }
 
   /** Identifies the caller for each request, because permissions may change and tokens expire while a call waits. */
