@@ -1,7 +1,9 @@
 /** A member that is cut off, or whose disk is stalled, sends those clients elsewhere that move on. */
 import assert from 'node:assert/strict';
 import { encodeUtf8 } from '../../../src/base/stdx/index.ts';
+import { Logins } from '../../../src/member/server/index.ts';
 import * as wire from '../../../src/rpc/wire/index.ts';
+import { DATA_DIR } from '../../../src/simulation/sim/member-process.ts';
 import { GO_CLIENT } from '../../../src/simulation/sim/sim-call.ts';
 import { type Machine, type ScenarioCluster, scenario } from './cluster.ts';
 
@@ -44,19 +46,29 @@ const TIME_TO_LIVE: Request = [
 
 /** The state is `open`, `ok`, or the text of the error. */
 function send(machine: Machine, [path, body]: Request, fields: Record<string, string>, timeoutMs?: number) {
-  const seen = { state: 'open' };
+  const seen = { state: 'open', isKeptAway: false, messageCount: 0 };
   const end = (_code: number, text: string): void => {
     seen.state = text || 'ok';
   };
-  const call = machine.call(path, body, { message: () => true, end, lost() {} });
+  const call = machine.call(
+    path,
+    body,
+    { message: () => ++seen.messageCount > 0, end, lost() {} },
+    fields.token,
+  );
   Object.assign(call, { fields }, timeoutMs !== undefined && { timeoutMs });
+  // Writes share one source, and so one queue for admission.
+  if (path === WATCH[0] || path === RENEW[0])
+    Object.assign(call, { source: { keepAway: () => Object.assign(seen, { isKeptAway: true }) } });
   return seen;
 }
 
 const statesOf = (calls: readonly { state: string }[]): string[] => calls.map(({ state }) => state);
 
 async function launch(cluster: ScenarioCluster) {
-  const machines = await cluster.launch(3);
+  const machines = cluster.prepare(['a', 'b', 'c']);
+  for (const each of machines) each.extras = { ports: { memberDir: `${DATA_DIR}/member`, Logins } };
+  await cluster.start(...machines);
   const leader = await cluster.leader();
   for (const id of [1n, 2n]) await leader.client.grant(id, 3600);
   await cluster.sleep(1000);
@@ -215,11 +227,12 @@ async function stall(
   meanwhile = async () => {},
 ) {
   await cluster.sleep(200);
-  follower.devices.log.stall();
+  const resume = follower.devices.log.stall();
   await leader.client.update(leader.memberId!, [leader.url]);
   await meanwhile();
   await cluster.until(() => follower.process!.member.turningAway.isOn);
   await cluster.sleep(1000);
+  return resume;
 }
 
 scenario('a stalled disk ends only the watches that move on or require a leader', async (cluster) => {
@@ -233,6 +246,60 @@ scenario('a stalled disk ends only the watches that move on or require a leader'
   const after = open();
   await cluster.sleep(1000);
   for (const calls of [before, after]) assert.deepEqual(statesOf(calls), [AWAY, AWAY, 'open', 'open']);
+});
+
+scenario('a watch of jetcd is ended once in each outage, whatever else happens in it', async (cluster) => {
+  const { leader, follower, cutOff, heal } = await launch(cluster);
+  const first = send(follower, WATCH, JETCD);
+  const resume = await stall(cluster, follower, leader);
+  assert.deepEqual([first.state, first.isKeptAway], [AWAY, true]);
+  const held = [send(follower, WATCH, JETCD)];
+  cutOff(follower);
+  await cluster.sleep(2500);
+  held.push(send(follower, WATCH, JETCD));
+  await cluster.sleep(5000);
+  heal();
+  resume();
+  await cluster.until(() => !follower.process!.member.turningAway.isOn);
+  await cluster.sleep(500);
+  assert.deepEqual(statesOf(held), ['open', 'open']);
+
+  cutOff(follower);
+  await cluster.sleep(3000);
+  assert.deepEqual(statesOf(held), [AWAY, AWAY]);
+});
+
+/** Cuts a follower off between two logins, so that it knows only the first token. */
+async function cutOffBetweenLogins(cluster: ScenarioCluster) {
+  const { leader, follower, cutOff, heal } = await launch(cluster);
+  await leader.client.enableAuth();
+  const known = await leader.client.logIn();
+  await cluster.sleep(200);
+  cutOff(follower);
+  await cluster.sleep(3000);
+  return { follower, heal, known, unknown: await leader.client.logIn() };
+}
+
+scenario('a held watch of jetcd waits for its token for as long as the outage lasts', async (cluster) => {
+  const { follower, heal, unknown } = await cutOffBetweenLogins(cluster);
+  const watch = send(follower, WATCH, { ...JETCD, token: unknown });
+  await cluster.sleep(16_000);
+  assert.deepEqual([watch.state, watch.messageCount], ['open', 0]);
+  heal();
+  await cluster.until(() => watch.messageCount > 0);
+  assert.equal(watch.state, 'open');
+});
+
+scenario('a Go client is kept away if it has logged in elsewhere for its renewals', async (cluster) => {
+  const { follower, known, unknown } = await cutOffBetweenLogins(cluster);
+  const fields = { ...GO_CLIENT, ...LEADER, 'user-agent': 'grpc-go/1.80.0' };
+  const renewals = [unknown, known].map((token) => send(follower, RENEW, { ...fields, token }));
+  await cluster.sleep(200);
+  assert.deepEqual(statesOf(renewals), [AWAY, AWAY]);
+  assert.deepEqual(
+    renewals.map(({ isKeptAway }) => isKeptAway),
+    [true, false],
+  );
 });
 
 scenario(

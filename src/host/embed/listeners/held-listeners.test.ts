@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { test } from 'node:test';
-import { eventually, freePort, sleep } from '../../../../tests/support/harness/index.ts';
+import { eventually, freePort, sleep, WAIT_TIMEOUT_MS } from '../../../../tests/support/harness/index.ts';
+import type { MethodHandler } from '../../../rpc/transport/index.ts';
 import { parseMemberUrl } from '../../config/urls.ts';
 import { HELD_MAX, HeldListeners } from './held-listeners.ts';
+import { KEEP_AWAY_MS } from './returning-clients.ts';
 
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 /** An empty SETTINGS frame, which the server's own begins like. */
@@ -102,4 +105,24 @@ test('a member that sends clients away asks a new connection later if it has man
     for (const each of sessions) each.destroy();
     await listeners.close(0);
   }
+});
+
+test('a client that is kept away is asked to connect again, and is then greeted late', async (t) => {
+  const { port, listeners } = await listen();
+  t.after(() => listeners.close(0));
+  const keepAway: MethodHandler = { kind: 'stream', handle: (call) => call.source!.keepAway!() };
+  listeners.serve({
+    options: { services: new Map([['/s/m', keepAway]]), maxRecvMessageBytes: 1000, gunzip: () => undefined },
+    http: createHttpServer(),
+  });
+  const dial = () => connectHttp2(`http://127.0.0.1:${port}`).on('error', () => {});
+  const begin = performance.now();
+  const first = dial();
+  first
+    .request({ ':method': 'POST', ':path': '/s/m', 'content-type': 'application/grpc' })
+    .on('error', () => {});
+  const signal = AbortSignal.timeout(WAIT_TIMEOUT_MS);
+  await once(first, 'goaway', { signal });
+  await once(dial(), 'remoteSettings', { signal });
+  assert.ok(performance.now() - begin > KEEP_AWAY_MS / 2);
 });

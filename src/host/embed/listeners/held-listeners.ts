@@ -30,6 +30,7 @@ import { HUNG_UP } from '../../node/tls/go-errors.ts';
 import { handshakesMaxFor, TOO_MANY_HANDSHAKES } from '../../node/tls/limits.ts';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.ts';
 import { OpenResponses } from './open-responses.ts';
+import { type HeldConnection, ReturningClients } from './returning-clients.ts';
 import { forShortCalls, isShortCall } from './short-calls.ts';
 
 /** The protocols of an address. Connections that speak another one are closed. */
@@ -98,11 +99,6 @@ const GO_AWAY_AGAIN_MS = 2000;
 /** With many connections it takes this long for each, so that their handshakes do not compete with an election. */
 const GO_AWAY_MS_PER_CONNECTION = 20;
 
-interface HeldConnection {
-  begin(): void;
-  drop(): void;
-}
-
 /**
  * Encodes the reason for rejecting a peer's certificate. For HTTP/1.1 it is deliberately not a valid response, so that
  * clients show it in their error.
@@ -130,6 +126,7 @@ export class HeldListeners {
   readonly #sockets = new Set<Socket>();
   readonly #responses = new OpenResponses();
   readonly #flushQueue = new FlushQueue(serverClock);
+  readonly #returning = new ReturningClients(serverClock);
   /** Oldest first. */
   #held: HeldConnection[] = [];
   #serving: Serving | undefined;
@@ -279,6 +276,7 @@ export class HeldListeners {
    */
   async close(graceMs: number, onGoodbye?: () => void): Promise<void> {
     const closing = this.#listeners.map((listener) => listener.close());
+    this.#returning.close();
     this.goAwayIf(() => true);
     onGoodbye?.();
     if (graceMs > 0) await this.#responded(graceMs);
@@ -310,9 +308,15 @@ export class HeldListeners {
   }
 
   #onHttp2(stream: ByteStream, socket: Socket, servesHttp: boolean): void {
+    const held = { begin: () => this.#serveHttp2(stream, socket, servesHttp), drop: () => stream.destroy() };
+    if (this.#returning.hold(stream.remoteAddress, held)) holdInput(socket);
+    else held.begin();
+  }
+
+  #serveHttp2(stream: ByteStream, socket: Socket, servesHttp: boolean): void {
     if (this.#serving === undefined) {
       holdInput(socket);
-      this.#hold({ begin: () => this.#onHttp2(stream, socket, servesHttp), drop: () => stream.destroy() });
+      this.#hold({ begin: () => this.#serveHttp2(stream, socket, servesHttp), drop: () => stream.destroy() });
       return;
     }
     releaseInput(socket);
@@ -330,6 +334,10 @@ export class HeldListeners {
           error,
           'remote-addr': stream.remoteAddress,
         }),
+      onKeepAway: () => {
+        this.#returning.expect(stream.remoteAddress);
+        connection.goAway();
+      },
       heldSince: () => heldSince(socket),
       onHeld: input && (() => input.note()),
       certifiedName: stream.certifiedName,

@@ -15,6 +15,7 @@ const LEGEND = `What a call gets from a member that cannot serve. The election t
 
 -          The call goes on. It is served if the member can do so, and otherwise waits as in etcd. A row of these is left out.
 away N     UNAVAILABLE, "${Reason.DISK_STALLED.message}", after N ms. With *, the stream is marked as unprocessed.
+           With !, the client is also kept from connecting for a moment. For a renewal, that needs a token which is new here.
 no leader  UNAVAILABLE, "${Reason.NO_LEADER.message}", at once.
 learner    "${Reason.NOT_FOR_LEARNER.message}", at once.
 goaway     The client is asked to connect again.
@@ -196,7 +197,12 @@ function cellOf(state: State, row: Row, name: Name, metadata: Record<string, str
     metadata: (key: string) => metadata[key],
     pause() {},
     markUnprocessed() {
-      mark = '*';
+      mark = `*${mark}`;
+    },
+    source: {
+      keepAway() {
+        mark = '!';
+      },
     },
     finish(code: number, message: string) {
       if (call.finished) return;

@@ -72,9 +72,17 @@ export function isStreamTurnedAway(
   stage: 'new' | 'unidentified',
 ): boolean {
   const refused = context.member.turningAway.judge(call, kindOf(call), stage);
-  if (refused !== undefined)
-    refuseAfterDelay(context, call, refused, () => refused.isUnprocessed && call.markUnprocessed?.());
-  return refused !== undefined;
+  if (refused === undefined) return false;
+  // Only a new token shows that the client has just logged in at another member. One with a fixed token may know no other.
+  if (refused.keepsAway && context.logins.known(call.metadata('token')!) === undefined)
+    call.source?.keepAway?.();
+  refuseAfterDelay(context, call, refused, () => refused.isUnprocessed && call.markUnprocessed?.());
+  return true;
+}
+
+/** True if the stream must wait for the end of the outage, and may not even time out. */
+export function isStreamHeld({ member }: ApiContext, call: StreamCall): boolean {
+  return member.turningAway.holds(call, kindOf(call));
 }
 
 /** Returns the same services, with the checks before the methods that always need them. */
@@ -103,9 +111,11 @@ export function endCallsWhenTurningAway(
 ): void {
   const { turningAway } = context.member;
   const endStreams = (): void =>
-    open.endEach((call) =>
-      STREAMS.has(call.path) ? turningAway.refusalOf(call, kindOf(call), 'open') : undefined,
-    );
+    open.endEach((call) => {
+      const refused = STREAMS.has(call.path) ? turningAway.judge(call, kindOf(call), 'open') : undefined;
+      if (refused?.keepsAway) call.source?.keepAway?.();
+      return refused && turningAway.count(refused);
+    });
   turningAway.onBegin.push(() => {
     beforeEnd();
     endStreams();

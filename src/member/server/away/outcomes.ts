@@ -26,6 +26,8 @@ export interface MemberState {
   readonly hasGivenUp: boolean;
   /** True if the member can no longer hide a stall of its disk. */
   readonly isStalled: boolean;
+  /** True once the member has ended the open streams in this outage, which lasts until it serves again. */
+  readonly hasSentAway: boolean;
   readonly isLearner: boolean;
   /** True if some member sends no clients away when it is cut off, as etcd does not. */
   readonly isMixed: boolean;
@@ -57,6 +59,8 @@ export interface Refused {
   readonly delayMs: number;
   /** True if the stream ends with REFUSED_STREAM, after which gRPC itself tries the next endpoint. */
   readonly isUnprocessed?: boolean;
+  /** True if the client must be kept from connecting for a moment, so that only its other endpoints have a turn. */
+  readonly keepsAway?: boolean;
 }
 
 /** After `serve` and `wait`, the call goes on as in etcd, where one that requires a leader is not admitted without one. */
@@ -72,6 +76,7 @@ const isCutOff = ({ absence }: MemberState): boolean => absence === 'cut-off' ||
 
 export function outcomeOf(state: MemberState, client: Client, call: Call): Outcome {
   const { kind, stage } = call;
+  if (isHeld(state, client, call)) return 'wait';
   if (stage === 'loading') return hungLoad(client, call);
   if (state.absence === 'none' && !state.isStalled && !state.hasGivenUp) return 'serve';
   // After a cut, the contact may return at any moment, so the clients that are not known to move on wait.
@@ -92,8 +97,19 @@ export function outcomeOf(state: MemberState, client: Client, call: Call): Outco
       return isMoved && kind !== 'lock' && kind !== 'observer' ? AWAY : 'wait';
     case 'open':
       if (state.hasGivenUp && call.requiresLeader) return NO_LEADER;
-      return endsStream(state, client, call) ? AWAY : 'wait';
+      if (!endsStream(state, client, call)) return 'wait';
+      // If such a watch came back, it would stay for the whole outage.
+      return { ...AWAY, keepsAway: isEndedOnce(client, call) };
   }
+}
+
+/** jetcd reports each error and then resumes the watch. A listener that opens a new one therefore doubles the watchers each time. */
+function isEndedOnce(client: Client, call: Call): boolean {
+  return client.kind === 'jetcd' && call.kind === 'watch' && !call.requiresLeader;
+}
+
+export function isHeld({ hasSentAway }: MemberState, client: Client, call: Call): boolean {
+  return hasSentAway && isEndedOnce(client, call);
 }
 
 function awayAfter(delayMs: number, { timeoutMs }: Call): Refused {
@@ -117,12 +133,13 @@ function isLoginForStream({ absence }: MemberState, client: Client, call: Call):
 }
 
 /** The refusal is delayed, because some clients open the next stream without a pause. */
-function streamAway({ absence }: MemberState, client: Client, call: Call): Refused {
-  if (absence === 'long-cut-off' && call.requiresLeader && !(client.logsIn && call.kind === 'renewal'))
-    return NO_LEADER;
+function streamAway(state: MemberState, client: Client, call: Call): Refused {
+  const renewsAfterLogin = client.logsIn && call.kind === 'renewal';
+  if (state.absence === 'long-cut-off' && call.requiresLeader && !renewsAfterLogin) return NO_LEADER;
   const delayMs = movesWatches(client) ? STREAM_REFUSAL_DELAY_MS : REFUSAL_DELAY_MS_MAX;
-  // With two endpoints, the turn after a login would always be this member's.
-  return { ...awayAfter(delayMs, call), isUnprocessed: client.logsIn };
+  // With two endpoints, the turn after a login would always be this member's. gRPC repeats any stream but that of the Go client's `KeepAlive`.
+  const keepsAway = renewsAfterLogin && client.kind === 'go' && (state.isStalled || isCutOff(state));
+  return { ...awayAfter(delayMs, call), isUnprocessed: client.logsIn, keepsAway };
 }
 
 /** `no leader` would end a stream for good, although the member may be about to find that it is cut off. */

@@ -19,7 +19,9 @@ import type { LeaderContact } from './leader-contact.ts';
 import { RETURN_ELECTIONS } from './limits.ts';
 import { clientOf, movesWatches } from './moving-clients.ts';
 import {
+  type Call,
   type CallKind,
+  isHeld,
   type MemberState,
   outcomeOf,
   type Refused,
@@ -67,6 +69,11 @@ interface Away {
   unfitAt: number;
 }
 
+function callOf(call: Requester, kind: CallKind, stage: Stage): Call {
+  const requiresLeader = call.metadata?.('hasleader') === 'true';
+  return { kind, stage, requiresLeader, timeoutMs: call.timeoutMs ?? Number.POSITIVE_INFINITY };
+}
+
 export class TurningAway {
   /** Called whenever a cause begins. */
   readonly onBegin: (() => void)[] = [];
@@ -80,6 +87,7 @@ export class TurningAway {
   readonly #parts: TurningAwayParts;
   #wasCutOff = false;
   #hadGivenUp = false;
+  #hasSentAway = false;
   #disk: Serving | Away = { kind: 'serving', unblockedAt: Number.NEGATIVE_INFINITY };
   /** When this member last began to hand over for its disk. */
   #handedOverAt = Number.NEGATIVE_INFINITY;
@@ -113,6 +121,7 @@ export class TurningAway {
       silentMs: contact.silentElections * this.#electionMs,
       hasGivenUp: contact.hasGivenUp,
       isStalled: this.cause === 'disk',
+      hasSentAway: this.#hasSentAway,
       isLearner: isLearner(),
       isMixed: isMixed(),
     };
@@ -120,14 +129,17 @@ export class TurningAway {
 
   /** Looks the call up in the table. Returns undefined if it goes on. */
   judge(call: Requester, kind: CallKind, stage: Stage): Refused | undefined {
-    const requiresLeader = call.metadata?.('hasleader') === 'true';
-    const timeoutMs = call.timeoutMs ?? Number.POSITIVE_INFINITY;
-    const outcome = outcomeOf(this.#state, clientOf(call), { kind, stage, requiresLeader, timeoutMs });
+    const outcome = outcomeOf(this.#state, clientOf(call), callOf(call, kind, stage));
     return outcome === 'serve' || outcome === 'wait' ? undefined : outcome;
   }
 
+  /** True if the call must wait for the end of the outage, and may not even time out. */
+  holds(call: Requester, kind: CallKind): boolean {
+    return isHeld(this.#state, clientOf(call), callOf(call, kind, 'waiting'));
+  }
+
   /** Returns the error for a call that has begun, if it must end now. */
-  refusalOf(call: Requester, kind: CallKind, stage: 'queued' | 'waiting' | 'open'): Refusal | undefined {
+  refusalOf(call: Requester, kind: CallKind, stage: 'queued' | 'waiting'): Refusal | undefined {
     const refused = this.judge(call, kind, stage);
     assert(refused === undefined || refused.delayMs === 0, 'a call that has begun is refused at once');
     return refused && this.count(refused);
@@ -174,6 +186,7 @@ export class TurningAway {
     this.#followLoss();
     this.#followDisk(now);
     this.#strand();
+    this.#hasSentAway &&= this.isOn;
   }
 
   #followContact(): void {
@@ -199,6 +212,7 @@ export class TurningAway {
     assert(this.isOn, 'clients are sent away only for a cause');
     this.#parts.proposals.refuseQueued((call) => this.refusalOf(call, 'other', 'queued'));
     for (const listener of this.onBegin) listener();
+    this.#hasSentAway = true;
   }
 
   /** The writes that it has sent would get no response, and the deletion of a waiter's key would have to wait behind them. */

@@ -9,6 +9,8 @@ export interface CallSource {
   withhold?(bytes: number): void;
   /** True if a write that arrives now must be refused, because stalled writes would block the connection's other calls. */
   readonly refusesWrites?: boolean;
+  /** Asks the peer to connect again, and lets its next connection wait for a moment. Open calls go on. */
+  keepAway?(): void;
 }
 
 export interface CallOrigin {

@@ -22,6 +22,7 @@ export class ConnectionSource implements CallSource, Outlet {
   readonly #options: ServerOptions;
   readonly #unsent: UnsentBytes | undefined;
   readonly #backlog: WriteBacklog | undefined;
+  #isKeptAway = false;
 
   constructor(
     connection: Http2Connection<GrpcServerCall, RequestHead>,
@@ -56,6 +57,12 @@ export class ConnectionSource implements CallSource, Outlet {
 
   #announce(): void {
     writeRaw(this.#connection.sender.out, streamLimitFrame(this.#limit.announced));
+  }
+
+  keepAway(): void {
+    if (this.#isKeptAway) return;
+    this.#isKeptAway = true;
+    this.#options.onKeepAway?.();
   }
 
   get refusesWrites(): boolean {

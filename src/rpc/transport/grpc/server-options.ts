@@ -63,6 +63,8 @@ export interface ServerOptions {
   /** Called with the reason when the peer rejects our certificate. */
   readonly onDistrusted?: (reason: string) => void;
   readonly onConnectionClose?: () => void;
+  /** Carries out `CallSource.keepAway`. Is called at most once. */
+  readonly onKeepAway?: () => void;
   /** Is called when a call or the connection is ended because it exceeds a limit of one connection. */
   readonly onFlood?: (reason: string) => void;
   /**

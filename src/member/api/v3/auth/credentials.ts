@@ -10,7 +10,7 @@ import type { AuthRefusal, AuthStore, Credentials } from '../../../../store/auth
 import { authReason } from '../../../../store/state-machine/index.ts';
 import type { IdentifyContinuation } from '../../../server/index.ts';
 import { type ApiContext, type ReadContext, refuse } from '../context.ts';
-import { isStreamTurnedAway, isTurnedAway } from '../turning-away.ts';
+import { isStreamHeld, isStreamTurnedAway, isTurnedAway } from '../turning-away.ts';
 
 const BEARER = 'Bearer ';
 
@@ -187,11 +187,14 @@ export function whenTokenKnown(context: ApiContext, call: StreamCall, open: () =
   if (token === undefined || context.logins.known(token) !== undefined) return open();
   if (context.logins.isAhead(token) && isStreamTurnedAway(context, call, 'unidentified')) return;
   call.pause();
-  resolve(context, call, token, (_caller, doubt) => {
+  const onResolved: IdentifyContinuation = (_caller, doubt) => {
+    if (doubt === Reason.TIMEOUT && isStreamHeld(context, call))
+      return resolve(context, call, token, onResolved);
     if (doubt !== undefined) return refuse(call, doubt);
     open();
     call.resume();
-  });
+  };
+  resolve(context, call, token, onResolved);
 }
 
 /** The name of {@link knownCaller}, or undefined while authentication is off. */
