@@ -153,6 +153,8 @@ export interface ProposeMessage extends Envelope {
 export interface ReadIndexMessage extends Envelope {
   readonly kind: 'read-index';
   readonly context: bigint;
+  /** The follower's term after its reads had begun. It is not called `term`, because it must not be compared like one. */
+  readonly askedInTerm?: number;
 }
 
 export interface ReadIndexResponseMessage extends Envelope {

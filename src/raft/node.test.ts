@@ -208,6 +208,26 @@ test('a heartbeat commits no more than its receiver is known to hold', () => {
   );
 });
 
+test("a follower's request confirms a read only in the leader's term, and only if the two are a quorum", () => {
+  const responsesTo = (askedInTerm: number | undefined, voters: NodeId[], isCommitted = true) => {
+    const bench = new Bench({ shortensReads: true }, [], voters);
+    bench.node.step({ kind: 'campaign' });
+    bench.persist(bench.take());
+    for (const voter of voters.slice(1)) bench.grant(voter);
+    bench.persist(bench.take());
+    if (isCommitted) for (const voter of voters.slice(1)) bench.ack(voter, 6);
+    bench.receive({ kind: 'read-index', from: 2n, to: 1n, context: 7n, ...(askedInTerm && { askedInTerm }) });
+    bench.take();
+    assert.equal(bench.node.role, 'leader');
+    return bench.sent('read-index-response').map(({ index }) => index);
+  };
+  assert.deepEqual(responsesTo(2, [1n, 2n, 3n]), [6]);
+  for (const otherTerm of [undefined, 1, 3]) assert.deepEqual(responsesTo(otherTerm, [1n, 2n, 3n]), []);
+  assert.deepEqual(responsesTo(2, [1n, 2n, 3n, 4n]), []);
+  assert.deepEqual(responsesTo(2, [1n, 3n, 4n]), [], 'the sender is no voter');
+  assert.deepEqual(responsesTo(2, [1n, 2n, 3n], false), []);
+});
+
 test('a heartbeat response of an earlier round confirms no later read', () => {
   const bench = new Bench().lead();
   bench.ack(2n, 6);

@@ -12,6 +12,13 @@ export const TICK_MS_MAX = 500;
 
 /** An unanswered read index request is retried after this time, as in etcd. */
 export const READ_RETRY_MS = 500;
+/** Requests for a read index overlap, but this share of a round trip passes between two, so that a flood of reads still shares them. */
+export const READ_PAUSE_SHARE = 1 / 8;
+/** A timer cannot measure less than the first. The second keeps a round trip that spanned an election from delaying later reads. */
+export const READ_PAUSE_MS_MIN = 1;
+export const READ_PAUSE_MS_MAX = 50;
+/** A silent leader gets no more requests than this until they are retried. */
+export const READ_REQUESTS_MAX = 16;
 
 /** New requests are rejected once this many bytes wait for the log, so that a slow disk cannot exhaust the heap. */
 export const PROPOSAL_BYTES_MAX = 256 * 1024 * 1024;

@@ -64,6 +64,23 @@ test('a follower stops if a member and its clone lead the same term', () => {
   assert.throws(() => intake.admitsInstance(heartbeatOf(4), 'clone'), /two processes lead term 4/);
 });
 
+test("a follower takes no read index from its leader's clone", () => {
+  const intake = intakeOf({});
+  const response = {
+    kind: 'read-index-response',
+    from: 2n,
+    to: 1n,
+    context: 1n,
+    index: 1,
+    reject: false,
+  } as const;
+  intake.admitsInstance(heartbeatOf(3), 'original');
+  assert.deepEqual(
+    ['original', 'clone'].map((instance) => intake.admitsInstance(response, instance)),
+    [true, false],
+  );
+});
+
 test('a restored member hears the process that it has vetted, and no other with that ID', () => {
   const intake = intakeOf({}, (peer, instance) => peer === 2n && instance === 'restored');
   assert.equal(intake.admitsInstance(heartbeatOf(9), 'old host'), false);

@@ -1,6 +1,6 @@
 /**
- * Holds linearizable reads until they have a read index (thesis 6.4). One heartbeat round serves all reads that arrived
- * before it began, and later reads wait for the next round. A read is served from the local state once the index is
+ * Holds linearizable reads until they have a read index (thesis 6.4). One request serves all reads that arrived
+ * before it was sent, and later reads get the next, which need not wait for the response. A read is served from the local state once the index is
  * applied.
  *
  * Contexts ascend and are never reused, so a response serves exactly the reads that arrived before its request. After a
@@ -11,6 +11,7 @@ import { durationText, type LogSink, type PhaseRecorder } from '../../base/platf
 import { assert } from '../../base/stdx/index.ts';
 import { Reason, type Refusal } from '../../rpc/wire/index.ts';
 import { MemberCounters } from './member-counters.ts';
+import { ReadRequests } from './read-requests.ts';
 
 /** Called with undefined when the read may be served from the local state, or else with an error. `index` is the read index, if it needed one. */
 export type ReadContinuation = (refusal: Refusal | undefined, index?: number) => void;
@@ -34,8 +35,7 @@ export class ReadBarrier {
   #waiting: WaitingRead[] = [];
   /** Rounds that are requested but not yet confirmed. */
   #asked: Round[] = [];
-  /** The latest read index request, until it is answered. */
-  #request: { readonly context: bigint; readonly askedAt: number } | undefined;
+  readonly #requests = new ReadRequests();
   /** Rounds that are confirmed but whose index is not applied yet. */
   #confirmed: Round[] = [];
   #context: bigint;
@@ -69,22 +69,26 @@ export class ReadBarrier {
     return this.#confirmed.length > 0;
   }
 
-  /** Retries the outstanding request, which may have been lost with a connection. */
+  /** Retries the outstanding requests, which may have been lost with a connection. */
   askAgain(): void {
-    this.#request = undefined;
+    this.#requests.forgetAll();
   }
 
-  /** Returns the context for a new read index request, if reads are waiting and no request is outstanding. */
+  /** When the next request is due. It is Infinity if no read needs one, or if it must wait for a response. */
+  get nextRequestAt(): number {
+    const isCovered = (this.#asked.at(-1)?.context ?? 0n) <= (this.#requests.newest?.context ?? 0n);
+    return isCovered && this.#waiting.length === 0 ? Number.POSITIVE_INFINITY : this.#requests.nextAt;
+  }
+
+  /** Returns the context for a new read index request, if one is due. */
   nextContext(now: number): bigint | undefined {
-    if (this.#request !== undefined || (this.#waiting.length === 0 && this.#asked.length === 0)) {
-      return undefined;
-    }
+    if (now < this.nextRequestAt) return undefined;
     assert(
       (this.#asked.at(-1)?.context ?? 0n) <= this.#context,
       'rounds are queued in the order of their contexts',
     );
     const context = ++this.#context;
-    this.#request = { context, askedAt: now };
+    this.#requests.add(context, now);
     if (this.#waiting.length > 0) {
       this.#asked.push({ context, reads: this.#waiting, index: undefined });
       this.#waiting = [];
@@ -98,7 +102,7 @@ export class ReadBarrier {
   }
 
   /** Handles the leader's response, even to a request that has been retried since. */
-  confirm(context: bigint, index: number): void {
+  confirm(context: bigint, index: number, now: number): void {
     // This request was made before a restart. Each run starts from a random context.
     if (context > this.#context) return;
     while (this.#asked.length > 0 && this.#asked[0]!.context <= context) {
@@ -108,29 +112,30 @@ export class ReadBarrier {
       this.#confirmed.push(round);
       if (index > this.#appliedIndex) for (const { phases } of round.reads) phases?.enter?.('catch-up');
     }
-    this.#forgetRequest(context);
+    this.#requests.noteResponse(context, now);
+    this.#forgetNeedless();
   }
 
-  /** Handles a dropped request, which is retried with a new context. */
+  /** Handles a dropped request. It is retried with a new context, unless a later one serves its reads. */
   drop(context: bigint): void {
-    if (this.#request?.context !== context) return;
-    this.#counters.failedReadIndexes++;
-    this.#request = undefined;
+    if (this.#requests.newest?.context === context) this.#counters.failedReadIndexes++;
+    this.#requests.forget(context);
   }
 
-  /** Retries a request made before `time`. The request or its response may be lost, or the leader may be gone. */
+  /** Retries the requests if one was made before `time`. It or its response may be lost, or the leader may be gone. */
   reask(time: number): void {
-    if (this.#request === undefined || this.#request.askedAt > time) return;
+    const { oldest } = this.#requests;
+    if (oldest === undefined || oldest.askedAt > time) return;
     this.#counters.slowReadIndexes++;
     this.#sink?.log('warn', 'waiting for ReadIndex response took too long, retrying', {
-      'sent-request-id': this.#request.context,
+      'sent-request-id': oldest.context,
     });
-    this.#request = undefined;
+    this.#requests.forgetAll();
   }
 
-  /** Forgets the outstanding request if it is answered or no read waits for it. */
-  #forgetRequest(answered?: bigint): void {
-    if (this.#request?.context === answered || this.#asked.length === 0) this.#request = undefined;
+  /** Forgets the outstanding requests if no read waits for them. */
+  #forgetNeedless(): void {
+    if (this.#asked.length === 0) this.#requests.forgetAll();
   }
 
   /** Releases the reads whose index has been applied. */
@@ -150,7 +155,7 @@ export class ReadBarrier {
    * read waits for, so that the next one can be sent.
    */
   expire(now: number, ageMs: number): void {
-    if (this.isIdle) return this.#forgetRequest();
+    if (this.isIdle) return this.#forgetNeedless();
     const expired: WaitingRead[] = [];
     const young = (reads: WaitingRead[]): WaitingRead[] => {
       let cut = 0;
@@ -160,7 +165,7 @@ export class ReadBarrier {
     for (const round of this.#confirmed) round.reads = young(round.reads);
     for (const round of this.#asked) round.reads = young(round.reads);
     this.#asked = this.#asked.filter(({ reads }) => reads.length > 0);
-    this.#forgetRequest();
+    this.#forgetNeedless();
     this.#waiting = young(this.#waiting);
     if (expired.length === 0) return;
     this.#counters.slowReadIndexes += expired.length;
@@ -185,7 +190,7 @@ export class ReadBarrier {
     const reads = this.#all();
     this.#confirmed = [];
     this.#asked = [];
-    this.#request = undefined;
+    this.#requests.forgetAll();
     this.#waiting = [];
     for (const { read } of reads) read(refusal);
   }

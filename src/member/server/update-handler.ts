@@ -29,7 +29,7 @@ import type { Proposals } from './proposals.ts';
 import type { ReadBarrier } from './read-barrier.ts';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.ts';
 
-export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | 'machine'> {
+export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | 'machine' | 'clock'> {
   readonly network: PeerNetwork;
   readonly writer: LogWriter;
   readonly applier: Applier;
@@ -113,8 +113,8 @@ export class UpdateHandler {
   }
 
   #settleReads({ readStates, readsDropped }: Update): void {
-    const { reads, schedule } = this.#parts;
-    for (const { context, index } of readStates) reads.confirm(context, index);
+    const { reads, clock, schedule } = this.#parts;
+    for (const { context, index } of readStates) reads.confirm(context, index, clock.now());
     // A dropped request waits for the next input or tick, because it might be dropped again at once.
     for (const context of readsDropped) reads.drop(context);
     // In a quiet cluster, nothing else would start the next round before the next heartbeat.

@@ -12,11 +12,18 @@ function leaseHolds(raft: RaftCore): boolean {
   return raft.config.readOnly === 'lease' && !raft.leaseVoided && raft.transferee === NOBODY;
 }
 
+/** True if the request proves what a round of heartbeats would: a quorum was still in this term after the read began. */
+function isConfirmedBy(raft: RaftCore, from: NodeId, askedInTerm: number | undefined): boolean {
+  return (
+    raft.config.shortensReads === true && askedInTerm === raft.term && raft.tracker.areQuorum(raft.id, from)
+  );
+}
+
 /** Begins to confirm a read that `from` has asked for. */
-export function readAsLeader(raft: RaftCore, from: NodeId, context: bigint): void {
+export function readAsLeader(raft: RaftCore, from: NodeId, context: bigint, askedInTerm?: number): void {
   // Until then the leader does not know what its predecessors committed (thesis 6.4, step 1).
   if (!raft.committedInTerm) raft.reads.postpone(from, context);
-  else if (raft.tracker.isOnlyVoter(raft.id) || leaseHolds(raft)) {
+  else if (raft.tracker.isOnlyVoter(raft.id) || leaseHolds(raft) || isConfirmedBy(raft, from, askedInTerm)) {
     confirmRead(raft, from, context, raft.log.committed);
   } else raft.reads.wait(from, context, raft.log.committed);
 }

@@ -140,10 +140,19 @@ export class Tracker {
 
   /** True if the members heard from since the last check are a quorum (check-quorum, thesis 6.2). */
   quorumActive(): boolean {
+    return this.#isQuorum(({ recentActive }) => recentActive);
+  }
+
+  /** True if these two nodes alone are a quorum. Neither need be a voter. */
+  areQuorum(a: NodeId, b: NodeId): boolean {
+    return this.#isQuorum(({ id }) => id === a || id === b);
+  }
+
+  #isQuorum(counts: (progress: Progress) => boolean): boolean {
     const half = (members: readonly Progress[]): VoteResult => {
-      let active = 0;
-      for (const progress of members) if (progress.recentActive) active++;
-      return majorityVote(members.length, active, members.length - active);
+      let counted = 0;
+      for (const progress of members) if (counts(progress)) counted++;
+      return majorityVote(members.length, counted, members.length - counted);
     };
     return jointVote(half(this.#incoming), half(this.#outgoing)) === 'won';
   }

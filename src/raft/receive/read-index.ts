@@ -15,7 +15,9 @@ export function requestReadIndex(raft: RaftCore, context: bigint): StepResult {
   }
   if (raft.leader === NOBODY) return 'no-leader';
   raft.reads.forward(context);
-  raft.send({ kind: 'read-index', from: raft.id, to: raft.leader, context });
+  const { id: from, leader: to, term: askedInTerm } = raft;
+  if (raft.config.shortensReads === true) raft.send({ kind: 'read-index', from, to, context, askedInTerm });
+  else raft.send({ kind: 'read-index', from, to, context });
   return 'ok';
 }
 
@@ -24,7 +26,7 @@ export function requestReadIndex(raft: RaftCore, context: bigint): StepResult {
  */
 export function receiveReadIndex(raft: RaftCore, message: ReadIndexMessage): void {
   if (!raft.isLeader || raft.reads.full) refuseRead(raft, message.from, message.context);
-  else readAsLeader(raft, message.from, message.context);
+  else readAsLeader(raft, message.from, message.context, message.askedInTerm);
 }
 
 /** A response counts only once, and only while the read is still waiting. */

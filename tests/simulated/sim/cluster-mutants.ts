@@ -140,9 +140,14 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
   }),
   mutant('a read index is given without asking the others', {
     file: 'raft/leader/reads',
-    find: 'else if (raft.tracker.isOnlyVoter(raft.id) || leaseHolds(raft)) {',
-    replace: 'else if (raft.id !== 0n) {',
+    find: 'raft.tracker.isOnlyVoter(raft.id) ||',
+    replace: 'true ||',
   }),
+  {
+    name: 'the request of one follower confirms a read, although the two are no quorum',
+    patches: [{ file: 'raft/leader/reads', find: 'raft.tracker.areQuorum(raft.id, from)', replace: 'true' }],
+    scenarios: 'reads',
+  },
   mutant(
     'reads rest on a lease without check-quorum',
     { file: 'raft/config', find: "readOnly: 'safe',", replace: "readOnly: 'lease'," },

@@ -212,7 +212,8 @@ export function readMessage(
     case Type.PROP:
       return proposal(fields);
     case Type.READ_INDEX:
-      return { kind: 'read-index', from, to, context: askedContext(fields) };
+      if (logTerm === 0) return { kind: 'read-index', from, to, context: askedContext(fields) };
+      return { kind: 'read-index', from, to, context: askedContext(fields), askedInTerm: logTerm };
     case Type.READ_INDEX_RESP:
       return { kind: 'read-index-response', from, to, context: askedContext(fields), index, reject: false };
     case Type.TRANSFER_LEADER:

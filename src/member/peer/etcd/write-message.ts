@@ -130,6 +130,7 @@ function writeFields(message: Message, timestamp: number): readonly ProposedEntr
       return message.entries;
     case 'read-index':
       writeEnvelope(Type.READ_INDEX, to, from, 0);
+      writeLogPosition(message.askedInTerm ?? 0, 0);
       return [readEntryOf(message.context)];
     case 'read-index-response':
       assert(!message.reject, 'a rejected read is not sent, because etcd would take it for index 0');

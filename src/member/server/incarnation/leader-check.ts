@@ -61,6 +61,12 @@ export class LeaderCheck {
     return new ContradictionError(text, network.incarnationOf?.(from));
   }
 
+  /** True if the member leads as another process. A read index may arrive before the heartbeat that would show that. */
+  leadsElsewhere(member: NodeId, instance: string): boolean {
+    const { from, term } = this.#leading;
+    return member === from && term === this.#parts.node.term && instance !== this.#leading.instance;
+  }
+
   /**
    * A heartbeat names only entries that its receiver has acknowledged, so it reveals writes that the disk has dropped. Returns
    * false if Raft must not see it.
