@@ -12,6 +12,7 @@
  * `copies/`.
  */
 
+export { REPORT_HEADER } from '../server/index.ts';
 export type { ProposalTarget, SendProposal } from './autopilot/enrolment.ts';
 export { isSilent } from './autopilot/evidence.ts';
 export { JOIN_MARK_NAME, joinMarkText } from './autopilot/join-mark.ts';

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../../tests/support/fixtures/manual-clock.ts';
-import { Reason } from '../../rpc/wire/index.ts';
+import { etcdEntries } from '../../../tests/support/fixtures/server/entry-format.ts';
+import { EMPTY_BYTES } from '../../base/stdx/index.ts';
+import { Reason, RequestKind } from '../../rpc/wire/index.ts';
 import { AbandonedRequests } from './abandoned-requests.ts';
+import { Proposals } from './proposals.ts';
 
 test("a client's deadline counts from the headers, or from an earlier arrival", () => {
   const abandoned = new AbandonedRequests(new ManualClock(), 7000);
@@ -14,4 +17,32 @@ test("a client's deadline counts from the headers, or from an earlier arrival", 
   );
   assert.equal(abandoned.refusalOf(slowBody, 1099), undefined);
   assert.equal(abandoned.refusalOf(slowBody, 1100), Reason.DEADLINE_EXCEEDED);
+});
+
+test('a write whose deadline may have passed during a pause is refused with an error that allows a repeat', () => {
+  const clock = new ManualClock();
+  const abandoned = new AbandonedRequests(clock, 7000);
+  abandoned.follow({ acceptedCount: 0 });
+  clock.advance(3000);
+  abandoned.noteTick(clock.now(), 2500);
+  const readAt = clock.now();
+  while (clock.runDeferred());
+  clock.advance(1);
+  const proposals = new Proposals(0, etcdEntries());
+  const errors: string[] = [];
+  for (const timeoutMs of [0.5, 2000, 5000]) {
+    const call = { finished: false, arrivedAt: readAt, timeoutMs, deadlineAt: readAt + timeoutMs };
+    proposals.add(RequestKind.PUT, EMPTY_BYTES, 0, 0, {
+      call,
+      reply() {},
+      finish: (_, text) => errors.push(text),
+    });
+  }
+  const batch = proposals.takeBatch();
+  proposals.dropAbandoned(batch, abandoned, clock.now());
+  assert.deepEqual(errors, ['context deadline exceeded', 'there is no connection available']);
+  assert.deepEqual(
+    batch.map(({ deadline }) => deadline),
+    [readAt - 2500 + 5000],
+  );
 });

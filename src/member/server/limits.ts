@@ -10,6 +10,9 @@ export const REQUEST_ENVELOPE_BYTES = 512;
 /** A quiet member may tick this rarely. It is the interval at which etcd looks for expired leases. */
 export const TICK_MS_MAX = 500;
 
+/** Before a removal, a member waits this long for the others to name their links. That allows for a handshake between continents. */
+export const LINKS_WAIT_MS = 1000;
+
 /** An unanswered read index request is retried after this time, as in etcd. */
 export const READ_RETRY_MS = 500;
 /** Requests for a read index overlap, but this share of a round trip passes between two, so that a flood of reads still shares them. */

@@ -86,14 +86,7 @@ export class MemberWiring {
     const random = (): number => Math.floor((given.random.float() * protocol.entries.requestIds) / 2);
     this.network = given.network ?? NO_NETWORK;
     this.times = new BatchTimes(clock, protocol.entries);
-    const timeoutMs = requestTimeoutFor(options.electionMs);
-    this.proposals = new Proposals(
-      random(),
-      protocol.entries,
-      counters,
-      () => memory.plan.queueBytes,
-      () => clock.now() + timeoutMs,
-    );
+    this.proposals = this.#newProposals(random(), options, given);
     this.forwarded = new ForwardedProposals(counters.refusals, () => memory.plan.forwardedBytes);
     this.reads = new ReadBarrier(BigInt(random()) << 12n, counters, sink);
     const { network, times, proposals } = this;
@@ -131,18 +124,9 @@ export class MemberWiring {
       reads: this.reads,
       sleptTicks: () => this.ticker.sleptTicks,
     });
-    this.abandoned = new AbandonedRequests(clock, timeoutMs);
+    this.abandoned = new AbandonedRequests(clock, requestTimeoutFor(options.electionMs));
     this.deadlines = new WriteDeadlines(parts);
-    if (options.waitsForTimeouts !== true)
-      this.failover = new Failover(options, {
-        ...parts,
-        contact: this.contact,
-        stalls: this.stalls,
-        locks: this.locks,
-        reads: this.reads,
-        abandoned: this.abandoned,
-        deadlines: this.deadlines,
-      });
+    if (options.waitsForTimeouts !== true) this.failover = new Failover(options, { ...parts, ...this });
     this.turningAway = this.#newTurningAway(options, given);
     this.stalledLeader = this.#newStalledLeader(options, given);
     this.ticker = this.#newTicker(options, given, member);
@@ -160,6 +144,12 @@ export class MemberWiring {
         if (!member.isStopped()) member.failOnThrow(work);
       },
     });
+  }
+
+  #newProposals(baseId: number, { electionMs }: MemberOptions, parts: MemberParts): Proposals {
+    const { clock, counters, memory, protocol } = parts;
+    const timesOutAt = (): number => clock.now() + requestTimeoutFor(electionMs);
+    return new Proposals(baseId, protocol.entries, counters, () => memory.plan.queueBytes, timesOutAt);
   }
 
   #newMaintenance(options: MemberOptions, parts: MemberParts, member: MemberCallbacks): StateMaintenance {

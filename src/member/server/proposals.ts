@@ -183,7 +183,11 @@ export class Proposals {
     const waiter = this.#waiting.get(entry.requestId);
     const requester = waiter?.call ?? waiter;
     const refusal = requester && abandoned.refusalOf(requester, now);
-    if (refusal !== undefined || entry.deadline === undefined) return refusal;
+    if (entry.deadline === undefined) return refusal;
+    // After a pause, the member only suspects that the deadline has passed. A client that still waits may repeat the write.
+    const mayStillWait = waiter?.call?.finished === false && now < (waiter.call.deadlineAt ?? now);
+    if (refusal === Reason.DEADLINE_EXCEEDED && mayStillWait) return Reason.DISK_STALLED;
+    if (refusal !== undefined) return refusal;
     if (requester === undefined || now >= entry.deadline) return Reason.TIMEOUT_LEADER_FAILED;
     entry.deadline = Math.min(entry.deadline, abandoned.clientDeadlineOf(requester, now));
     return undefined;

@@ -31,6 +31,7 @@ function leaderOfSlowFollower() {
   const batcher = new RequestBatcher({
     ...{ node, forwarded, clock, proposals: { queuedCount: 0 }, reads: { isIdle: true } },
     machine: { protocol: { usesEtcdFormat: true } },
+    deadlines: { passOn: node.step },
     stalls: { isStalledAfter: (ms: number) => ms >= 500 },
     maintenance: { holdsProposals: () => false },
     memory: { plan: { queueBytes: turnBytes / TURN_SHARE } },

@@ -3,8 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { type Condition, parseReport } from '../../../src/member/lifecycle/index.ts';
-import { REPORT_HEADER } from '../../../src/member/server/index.ts';
+import { type Condition, parseReport, REPORT_HEADER } from '../../../src/member/lifecycle/index.ts';
 import {
   type ClusterOptions,
   ClusterProcess,

@@ -112,6 +112,15 @@ scenario('among four, no member removes the only relay of the leader', async (cl
   for (const { client } of far) await cluster.until(() => client.put('key', 'value'));
 });
 
+scenario('a frozen member does not delay the removal of another', async (cluster) => {
+  const [leader, frozen, removed] = await launch(cluster, undefined, 'abcde');
+  await cluster.sleep(6000);
+  frozen.pause(5000);
+  const began = cluster.queue.now;
+  await leader.client.remove(removed.memberId!);
+  assert.ok(cluster.queue.now - began < 200);
+});
+
 scenario('a burst of lease queries waits for the relay, and renewals pass it', async (cluster) => {
   const [leader, follower] = await launch(cluster);
   await follower.client.grant(1n, 60);

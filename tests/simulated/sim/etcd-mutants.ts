@@ -70,8 +70,8 @@ export const ETCD_MUTANTS: readonly ClusterMutant[] = [
       },
       {
         file: 'member/server/member-wiring',
-        find: 'random(),\n      protocol.entries',
-        replace: '0, protocol.entries',
+        find: 'new Proposals(baseId, ',
+        replace: 'new Proposals(0, ',
       },
     ],
   },

@@ -47,7 +47,7 @@ export function corsHeaders({ cors }: HttpOptions, origin: string | undefined): 
   return {
     'Access-Control-Allow-Methods': 'POST, GET, OPTIONS, PUT, DELETE',
     'Access-Control-Allow-Origin': allowed,
-    'Access-Control-Allow-Headers': 'accept, content-type, authorization',
+    'Access-Control-Allow-Headers': 'accept, content-type, authorization, grpc-timeout',
   };
 }
 

@@ -9,6 +9,7 @@ import {
   type HeartbeatMessage,
   type Message,
   NOBODY,
+  type NodeId,
   type RaftNode,
   type SnapshotMessage,
 } from '../../../raft/index.ts';

@@ -2,12 +2,21 @@
  * Decides whether the other voters need a member as their relay. Any of them may lead after the removal, so every two need a route.
  * A member knows only its own links, and therefore asks the others for theirs.
  */
+import type { Clock } from '../../../base/platform/index.ts';
 import type { NodeId } from '../../../raft/index.ts';
-import type { Cluster } from '../../../store/membership/index.ts';
+import type { StateMachine } from '../../../store/state-machine/index.ts';
+import { LINKS_WAIT_MS } from '../limits.ts';
 import type { PeerLinks, PeerNetwork } from '../peer-network.ts';
 
+export interface RelayCheckParts {
+  readonly node: { readonly id: NodeId };
+  readonly machine: Pick<StateMachine, 'cluster' | 'confState'>;
+  readonly network: PeerNetwork;
+  readonly clock: Clock;
+}
+
 /** Returns two voters that reach each other through `relay`, and have no other. `links` has only the members that can be relays. */
-export function votersThatNeed(
+function votersThatNeed(
   relay: NodeId,
   voters: readonly NodeId[],
   links: ReadonlyMap<NodeId, PeerLinks>,
@@ -27,28 +36,39 @@ export function votersThatNeed(
   return undefined;
 }
 
-/** Calls back with the links of this member, and of every connected Quoin member other than `except` that responds. */
-export function askForLinks(
-  network: PeerNetwork,
-  cluster: Cluster,
-  self: NodeId,
-  except: NodeId,
-  done: (links: ReadonlyMap<NodeId, PeerLinks>) => void,
+/** Calls back with two voters that would have no route to each other without `relay`, if there are any. */
+export function findVotersThatNeed(
+  relay: NodeId,
+  { node, machine, network, clock }: RelayCheckParts,
+  done: (voters: readonly NodeId[] | undefined) => void,
 ): void {
-  const connected = cluster
+  const connected = machine.cluster
     .list()
     .flatMap(({ id }) => (network.connectedSince(id) === undefined ? [] : [id]));
+  // A member without a connection carries no detour.
+  if (relay !== node.id && !connected.includes(relay)) return done(undefined);
   const links = new Map<NodeId, PeerLinks>([
-    [self, new Map(connected.map((id) => [id, network.relayTo?.(id)]))],
+    [node.id, new Map(connected.map((id) => [id, network.relayTo?.(id)]))],
   ]);
-  const asked = connected.filter((id) => id !== except && network.programOf?.(id) === 'quoin');
+  const awaited = new Set(connected.filter((id) => id !== relay && network.programOf?.(id) === 'quoin'));
   const { queries } = network;
-  if (queries?.links === undefined || asked.length === 0) return done(links);
-  let left = asked.length;
-  for (const id of asked) {
-    queries.links(id, (reported) => {
+  let isDecided = false;
+  const decide = (mayWait: boolean): void => {
+    if (isDecided) return;
+    const voters = votersThatNeed(relay, machine.confState.voters, links);
+    // Both ends of a detour know of it, so one member that is frozen delays nothing.
+    if (mayWait && awaited.size > (voters === undefined ? 1 : 0)) return;
+    isDecided = true;
+    done(voters);
+  };
+  decide(queries?.links !== undefined);
+  if (isDecided) return;
+  clock.setTimer(LINKS_WAIT_MS, () => decide(false));
+  for (const id of [...awaited]) {
+    queries?.links?.(id, (reported) => {
+      awaited.delete(id);
       if (reported !== undefined) links.set(id, reported);
-      if (--left === 0) done(links);
+      decide(true);
     });
   }
 }

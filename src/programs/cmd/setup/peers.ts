@@ -6,8 +6,12 @@ import { text } from 'node:stream/consumers';
 import { type Failure, type HttpClient, otherFailure } from '../../../base/platform/index.ts';
 import { type ClusterFile, type IssuedTls, issueTls } from '../../../host/cluster-file/index.ts';
 import { systemClock } from '../../../host/node/clock.ts';
-import { CancellableWait, PeerPoller, type RunningResponse } from '../../../member/lifecycle/index.ts';
-import { REPORT_HEADER } from '../../../member/server/index.ts';
+import {
+  CancellableWait,
+  PeerPoller,
+  REPORT_HEADER,
+  type RunningResponse,
+} from '../../../member/lifecycle/index.ts';
 import { listenAt, PEER } from './addresses.ts';
 import type { Host } from './host.ts';
 

@@ -32,8 +32,8 @@ test('grpc-timeout: units and invalid values', () => {
 
 test('grpc-timeout: the encoded value is never shorter, and within a thousandth', () => {
   const prng = new Prng(3);
-  for (let i = 0; i < 1000; i++) {
-    const ms = prng.float() * 10 ** prng.between(-2, 9);
+  const drawn = Array.from({ length: 1000 }, () => prng.float() * 10 ** prng.between(-2, 9));
+  for (const ms of [99_999.9995, 99_999_999.5, ...drawn]) {
     const text = formatTimeout(ms);
     assert.ok(text.length <= 9, text);
     const back = parseTimeout(text);

@@ -28,9 +28,9 @@ export function parseTimeout(value: string): number | string {
 
 /** The header value of a time-out in milliseconds, rounded up in the finest unit that fits. */
 export function formatTimeout(ms: number): string {
-  const limit = 1e8;
+  const most = 99_999_999;
   if (ms <= 0) return '0n';
-  if (ms * 1000 < limit) return `${Math.ceil(ms * 1000)}u`;
-  if (ms < limit) return `${Math.ceil(ms)}m`;
-  return `${Math.min(limit - 1, Math.ceil(ms / 1000))}S`;
+  if (ms * 1000 <= most) return `${Math.ceil(ms * 1000)}u`;
+  if (ms <= most) return `${Math.ceil(ms)}m`;
+  return `${Math.min(most, Math.ceil(ms / 1000))}S`;
 }

@@ -65,7 +65,8 @@ export class RouteKeeper {
   #neededProbes = RETURN_PROBES;
   /** Each failed probe of the direct link moves on to the peer's next URL. */
   #failedProbes = 0;
-  #giveUpOldProbe: (() => void) | undefined;
+  /** Each gives up the probe of a route that was left. A further move must not, because transfers may still hang on that route. */
+  readonly #oldProbes = new Set<() => void>();
 
   constructor(link: EtcdLink, parts: RouteKeeperParts) {
     this.#link = link;
@@ -88,7 +89,7 @@ export class RouteKeeper {
   stop(): void {
     this.#inquiry?.stop();
     if (this.#routing.kind === 'detour') this.#routing.giveUpProbe?.();
-    this.#giveUpOldProbe?.();
+    for (const giveUp of this.#oldProbes) giveUp();
   }
 
   get #current(): Route {
@@ -196,7 +197,7 @@ export class RouteKeeper {
     const [link, old, now] = [this.#link, this.#current, env.clock.now()];
     assert(this.#inquiry === undefined, 'the route stays as it is during an inquiry');
     assert(route.relay !== link, 'a link is not its own relay');
-    this.stop();
+    if (this.#routing.kind === 'detour') this.#routing.giveUpProbe?.();
     this.#log(old, route, hasResponded);
     if (route.relay !== undefined && old.relay === undefined) this.#setNeededProbes(now);
     // The new streams may hang too, so the next search need not pause.
@@ -208,9 +209,11 @@ export class RouteKeeper {
     onMoved();
     if (isSameRoute(old, route)) return;
     const usedUntil = old.relay === route.relay ? now : Number.POSITIVE_INFINITY;
-    this.#giveUpOldProbe = probeRoute(env, link, old, env.electionMs + this.#distanceMs, (isAlive) => {
+    const giveUp = probeRoute(env, link, old, env.electionMs + this.#distanceMs, (isAlive) => {
+      this.#oldProbes.delete(giveUp);
       if (!isAlive) onDeadRoute({ relay: old.relay?.peer, usedUntil });
     });
+    this.#oldProbes.add(giveUp);
   }
 
   #setNeededProbes(now: number): void {
