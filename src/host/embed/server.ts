@@ -136,6 +136,7 @@ function serveClients(
   const shouldLeave = (call: ServerCall | undefined): boolean => turningAway.shouldLeave(call);
   // This comes first, because the open calls show who the clients are.
   turningAway.onBegin.unshift(() => clients.goAwayIf(shouldLeave));
+  turningAway.onEnd = () => clients.welcomeBack();
   const http = clientHttp(config, {
     log,
     gateway: {

@@ -46,3 +46,19 @@ test('a write whose deadline may have passed during a pause is refused with an e
     [readAt - 2500 + 5000],
   );
 });
+
+test('a client may repeat a write that the leader has dropped early, unless a later leader may have it', () => {
+  const abandoned = new AbandonedRequests(new ManualClock(), 7000);
+  const proposals = new Proposals(0, etcdEntries());
+  const call = { finished: false, arrivedAt: 0, timeoutMs: 2000, deadlineAt: 2000 };
+  const errors: string[] = [];
+  for (const [at, mayBeRepeated] of [false, true].entries()) {
+    proposals.add(RequestKind.PUT, EMPTY_BYTES, 0, 0, {
+      call,
+      reply() {},
+      finish: (_, text) => errors.push(text),
+    });
+    proposals.failLate(at + 1, mayBeRepeated, abandoned, 1500);
+  }
+  assert.deepEqual(errors, ['there is no connection available', 'etcdserver: request timed out']);
+});

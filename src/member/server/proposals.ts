@@ -33,6 +33,15 @@ interface AgeMark {
   readonly requestId: number;
 }
 
+/** The error after which clients repeat a write. */
+const NOT_APPENDED = Reason.DISK_STALLED;
+
+/** A member errs on the early side, above all after a pause. A client may then still wait for the deadline that it has named. */
+function hasTimeLeft(call: Requester | undefined, now: number): boolean {
+  const deadlineAt = call?.deadlineAt ?? Number.POSITIVE_INFINITY;
+  return call?.finished === false && now < deadlineAt && deadlineAt < Number.POSITIVE_INFINITY;
+}
+
 export class Proposals {
   readonly #entries: EntryFormat;
   #queue: QueuedProposal[] = [];
@@ -184,9 +193,7 @@ export class Proposals {
     const requester = waiter?.call ?? waiter;
     const refusal = requester && abandoned.refusalOf(requester, now);
     if (entry.deadline === undefined) return refusal;
-    // After a pause, the member only suspects that the deadline has passed. A client that still waits may repeat the write.
-    const mayStillWait = waiter?.call?.finished === false && now < (waiter.call.deadlineAt ?? now);
-    if (refusal === Reason.DEADLINE_EXCEEDED && mayStillWait) return Reason.DISK_STALLED;
+    if (refusal === Reason.DEADLINE_EXCEEDED && hasTimeLeft(waiter?.call, now)) return NOT_APPENDED;
     if (refusal !== undefined) return refusal;
     if (requester === undefined || now >= entry.deadline) return Reason.TIMEOUT_LEADER_FAILED;
     entry.deadline = Math.min(entry.deadline, abandoned.clientDeadlineOf(requester, now));
@@ -203,11 +210,12 @@ export class Proposals {
     return entry.deadline;
   }
 
-  /** Fails a write that the leader has dropped for its deadline. */
-  failLate(requestId: number, abandoned: AbandonedRequests, now: number): void {
+  /** Fails a write that a leader has dropped for its deadline. `mayBeRepeated` is true if a later leader may have it. */
+  failLate(requestId: number, mayBeRepeated: boolean, abandoned: AbandonedRequests, now: number): void {
     const waiter = this.#waiting.get(requestId);
-    if (waiter !== undefined)
-      this.fail(requestId, abandoned.refusalOf(waiter.call ?? waiter, now) ?? Reason.TIMEOUT);
+    if (waiter === undefined) return;
+    if (!mayBeRepeated && hasTimeLeft(waiter.call, now)) this.fail(requestId, NOT_APPENDED);
+    else this.fail(requestId, abandoned.refusalOf(waiter.call ?? waiter, now) ?? Reason.TIMEOUT);
   }
 
   /** Called while the writes of clients must wait. Returns the entries of leases that this leader has queued in `leadingTerm`. */

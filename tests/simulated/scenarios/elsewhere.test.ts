@@ -300,6 +300,10 @@ scenario('a Go client is kept away if it has logged in elsewhere for its renewal
     renewals.map(({ isKeptAway }) => isKeptAway),
     [true, false],
   );
+  await cluster.sleep(1300);
+  const withSameToken = send(follower, RENEW, { ...fields, token: unknown });
+  await cluster.sleep(200);
+  assert.deepEqual([withSameToken.state, withSameToken.isKeptAway], [AWAY, false]);
 });
 
 scenario(

@@ -270,13 +270,18 @@ export class HeldListeners {
     for (const connection of this.#connections) connection.goAwayIf(shouldLeave);
   }
 
+  /** The member serves again, so it keeps no client away any more. */
+  welcomeBack(): void {
+    this.#returning.release('begin');
+  }
+
   /**
    * Stops accepting, lets calls finish for at most `graceMs`, and then closes the rest. `onGoodbye` is called once all
    * clients have been asked to reconnect elsewhere, so calls that end then are not retried here.
    */
   async close(graceMs: number, onGoodbye?: () => void): Promise<void> {
     const closing = this.#listeners.map((listener) => listener.close());
-    this.#returning.close();
+    this.#returning.release('drop');
     this.goAwayIf(() => true);
     onGoodbye?.();
     if (graceMs > 0) await this.#responded(graceMs);

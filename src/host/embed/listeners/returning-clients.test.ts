@@ -44,7 +44,16 @@ test('closing drops the held connections', () => {
   const { clients, events, connect, elapse } = setUp();
   clients.expect('@');
   connect('@');
-  clients.close();
+  clients.release('drop');
   elapse();
   assert.deepEqual(events, ['drop @']);
+});
+
+test('no connection waits once the member serves again', () => {
+  const { clients, events, connect } = setUp();
+  clients.expect('[::1]:1');
+  clients.expect('[::1]:2');
+  connect('[::1]:3');
+  clients.release('begin');
+  assert.deepEqual([events, connect('[::1]:4')], [['begin [::1]:3'], false]);
 });

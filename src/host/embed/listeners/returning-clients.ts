@@ -47,10 +47,11 @@ export class ReturningClients {
     return expected !== undefined;
   }
 
-  close(): void {
+  /** Begins or drops the held connections now, and expects no more. */
+  release(how: keyof HeldConnection): void {
     for (const { timer, connection } of [...this.#returns.values()].flat()) {
       timer.cancel();
-      connection?.drop();
+      connection?.[how]();
     }
     this.#returns.clear();
   }

@@ -93,7 +93,10 @@ function setUp(state: State) {
     isLearner: () => state.isLearner === true,
     expectsLeader: () => state.expectsLeader === true,
   } as unknown as TurningAwayParts);
-  const clock = { setTimer: (ms: number, run: () => void) => time.timers.push([time.now + ms, run]) };
+  const clock = {
+    now: () => time.now,
+    setTimer: (ms: number, run: () => void) => time.timers.push([time.now + ms, run]),
+  };
   const member = { expectsLeader: false, ...state, hasLeader: true, turningAway: turning, clock };
   const context = {
     ...{

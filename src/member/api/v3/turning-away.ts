@@ -74,7 +74,12 @@ export function isStreamTurnedAway(
   const refused = context.member.turningAway.judge(call, kindOf(call), stage);
   if (refused === undefined) return false;
   // Only a new token shows that the client has just logged in at another member. One with a fixed token may know no other.
-  if (refused.keepsAway && context.logins.known(call.metadata('token')!) === undefined)
+  const token = call.metadata('token')!;
+  if (
+    refused.keepsAway &&
+    context.logins.known(token) === undefined &&
+    context.member.turningAway.isNewToken(token, context.member.clock.now())
+  )
     call.source?.keepAway?.();
   refuseAfterDelay(context, call, refused, () => refused.isUnprocessed && call.markUnprocessed?.());
   return true;

@@ -26,3 +26,8 @@ export const PATIENT_DELAY_MS_MAX = 7000;
 export const HUNG_DISK_DELAY_MS_MAX = 250;
 /** The attempts to open a stream are not limited, so this delay only prevents a busy loop. */
 export const STREAM_REFUSAL_DELAY_MS = 100;
+
+/** A token that keeps coming for longer than this is a fixed one, and not from a login. Its client is not kept away again. */
+export const NEW_TOKEN_MS = 1200;
+/** Bounds the memory of those tokens. */
+export const REFUSED_TOKENS_MAX = 256;

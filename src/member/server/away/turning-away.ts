@@ -16,7 +16,7 @@ import type { ReadBarrier } from '../read-barrier.ts';
 import type { DiskStalls } from '../stall/disk-stalls.ts';
 import type { Requester } from '../waiter.ts';
 import type { LeaderContact } from './leader-contact.ts';
-import { RETURN_ELECTIONS } from './limits.ts';
+import { NEW_TOKEN_MS, REFUSED_TOKENS_MAX, RETURN_ELECTIONS } from './limits.ts';
 import { clientOf, movesWatches } from './moving-clients.ts';
 import {
   type Call,
@@ -79,6 +79,8 @@ export class TurningAway {
   readonly onBegin: (() => void)[] = [];
   /** Called once during a stall, when the member can apply nothing more, but its proposals still reach a leader. */
   onStranded: (() => void) | undefined;
+  /** Called when the member serves again after it has sent clients away. */
+  onEnd: (() => void) | undefined;
   /** Called when the open streams that require a leader must end. */
   onGiveUp: (() => void) | undefined;
   /** The calls that wait for the leader outside the read barrier, and have proposed nothing. A finished one is removed. */
@@ -88,6 +90,8 @@ export class TurningAway {
   #wasCutOff = false;
   #hadGivenUp = false;
   #hasSentAway = false;
+  /** When each token of a refused stream first came. */
+  readonly #tokens = new Map<string, number>();
   #disk: Serving | Away = { kind: 'serving', unblockedAt: Number.NEGATIVE_INFINITY };
   /** When this member last began to hand over for its disk. */
   #handedOverAt = Number.NEGATIVE_INFINITY;
@@ -131,6 +135,12 @@ export class TurningAway {
   judge(call: Requester, kind: CallKind, stage: Stage): Refused | undefined {
     const outcome = outcomeOf(this.#state, clientOf(call), callOf(call, kind, stage));
     return outcome === 'serve' || outcome === 'wait' ? undefined : outcome;
+  }
+
+  /** A signed token stays unknown while its streams are refused. Clients that log in within the same second may get equal ones. */
+  isNewToken(token: string, now: number): boolean {
+    if (this.#tokens.size >= REFUSED_TOKENS_MAX) this.#tokens.clear();
+    return now - this.#tokens.getOrInsert(token, now) <= NEW_TOKEN_MS;
   }
 
   /** True if the call must wait for the end of the outage, and may not even time out. */
@@ -186,7 +196,10 @@ export class TurningAway {
     this.#followLoss();
     this.#followDisk(now);
     this.#strand();
-    this.#hasSentAway &&= this.isOn;
+    if (!this.#hasSentAway || this.isOn) return;
+    this.#hasSentAway = false;
+    this.#tokens.clear();
+    this.onEnd?.();
   }
 
   #followContact(): void {

@@ -69,14 +69,15 @@ export class Failover implements FailoverReceiver {
   }
 
   notice(notice: PeerNotice): void {
-    const { proposals, abandoned, clock } = this.#parts;
+    const { proposals, abandoned, clock, node } = this.#parts;
     this.#parts.advance(() => {
       if (notice.kind === 'leader-lost') this.#election?.noteReport(notice);
       else if (notice.kind === 'cpu-request') this.#starved?.respond(notice);
       else if (notice.kind === 'cpu-response') this.#starved?.noteResponse(notice);
       else if (notice.kind === 'health') this.#parts.handovers.noteHealth(notice);
       else if (notice.kind === 'lock-abandoned') this.#parts.locks.accept(notice.key, notice.createRevision);
-      else if (notice.kind === 'write-dropped') proposals.failLate(notice.requestId, abandoned, clock.now());
+      else if (notice.kind === 'write-dropped')
+        proposals.failLate(notice.requestId, notice.term !== node.term, abandoned, clock.now());
       else this.#parts.handovers.noteHandover(notice);
     });
   }

@@ -51,13 +51,15 @@ export function findVotersThatNeed(
     [node.id, new Map(connected.map((id) => [id, network.relayTo?.(id)]))],
   ]);
   const awaited = new Set(connected.filter((id) => id !== relay && network.programOf?.(id) === 'quoin'));
+  const askedCount = awaited.size;
   const { queries } = network;
   let isDecided = false;
   const decide = (mayWait: boolean): void => {
     if (isDecided) return;
     const voters = votersThatNeed(relay, machine.confState.voters, links);
-    // Both ends of a detour know of it, so one member that is frozen delays nothing.
-    if (mayWait && awaited.size > (voters === undefined ? 1 : 0)) return;
+    // Both ends of a detour know of it, so one report may be missing. `links` also has this member's own.
+    const isClear = voters === undefined && links.size >= askedCount;
+    if (mayWait && awaited.size > 0 && !isClear) return;
     isDecided = true;
     done(voters);
   };
