@@ -49,6 +49,7 @@ const ROWS: Readonly<Record<string, (column: Column) => string>> = {
   'Values that a transaction keeps': ({ traffic }) => size(traffic.txnBytesMax / 2),
   'Compares and operations': ({ traffic }) => exact(traffic.txnItemsMax),
   'Large requests that are being received': ({ plan }) => size(plan.intakeBytes),
+  'Large requests that borrow': ({ plan }) => size(plan.loanBytes),
   'Parts of requests that were sent': ({ plan }) => size(plan.waitingBytes),
   'Snapshots that are being downloaded': ({ plan }) =>
     exact(Math.ceil(snapshotStreamsFor(plan.responseBytes))),

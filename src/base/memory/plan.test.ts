@@ -24,21 +24,31 @@ function buffersOf(plan: MemoryPlan): number {
   return traffic + records + plan.eventLogBytes + plan.backupBytes + 1.5 * plan.blockPoolBytes;
 }
 
-test('the program, the data, the log and all buffers at their limits fit into the memory', () => {
+test('the program, the data, the log, the loan and all buffers at their limits fit into the memory', () => {
   for (const memory of memories()) {
     for (const heldShare of SHARES) {
       const use = { heldBytes: heldShare * dataBytesMax(memory.bytes), heapBytes: 0, logBytes: 0 };
-      for (const logShare of [0, 0.3, 1]) {
+      for (const [logShare, lentShare] of [
+        [0, 0],
+        [0, 1],
+        [0.3, 0.5],
+        [1, 0],
+        [1, 1],
+      ] as const) {
         const logBytes = logShare * memoryPlan(memory, use).followerLogBytes;
-        const plan = memoryPlan(memory, { ...use, logBytes });
+        const lentBytes = lentShare * memoryPlan(memory, { ...use, logBytes }).loanBytes;
+        const plan = memoryPlan(memory, { ...use, logBytes, lentBytes });
         const fixed = plan.programBytes + 3 * plan.youngHalfBytes;
-        const sum = fixed + use.heldBytes + Math.max(logBytes, plan.logBytes) + buffersOf(plan);
+        const sum = fixed + use.heldBytes + Math.max(logBytes, plan.logBytes) + lentBytes + buffersOf(plan);
         assert.ok(
           sum <= memory.bytes,
           `${sum / MIB} in ${memory.bytes / MIB} MiB at ${heldShare}, ${logShare}`,
         );
         for (const [name, bytes] of Object.entries(plan))
-          assert.ok(bytes > 0 || name === 'freeBytes', `${name} in ${memory.bytes / MIB} MiB`);
+          assert.ok(
+            bytes > 0 || name === 'freeBytes' || name === 'loanBytes',
+            `${name} in ${memory.bytes / MIB} MiB`,
+          );
       }
     }
   }

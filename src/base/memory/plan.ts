@@ -32,6 +32,8 @@ export interface MemoryUse {
   readonly heapBytes: number;
   /** The entries that the log holds in memory, with the forwarded proposals that wait for it. */
   readonly logBytes: number;
+  /** What large requests have borrowed. */
+  readonly lentBytes?: number;
   readonly isDefragmenting?: boolean;
 }
 
@@ -59,6 +61,8 @@ interface Buffers {
   readonly freeBytes: number;
   /** Large requests that are being received or handled. */
   readonly intakeBytes: number;
+  /** What they may borrow on top of that. The caches have it until then. */
+  readonly loanBytes: number;
   /** One queue of requests. Flow control keeps all queues together within `intakeBytes` and `waitingBytes`. */
   readonly queueBytes: number;
   /** Requests that were sent before their turn, now and at most. */
@@ -143,8 +147,13 @@ const NOTHING: MemoryUse = { heldBytes: 0, heapBytes: 0, logBytes: 0 };
 export function memoryPlan({ bytes, heapBytes, scale = 1 }: Memory, use = NOTHING): MemoryPlan {
   const unitBytes = MIB * scale;
   const [memory, heap] = [bytes / unitBytes, heapBytes / unitBytes];
-  const [held, heldInHeap, log] = [use.heldBytes, use.heapBytes, use.logBytes].map((n) => n / unitBytes);
-  const sizes = { ...capacityOf(memory, heap), ...buffersOf(memory, heap, held!, heldInHeap!, log!) };
+  const used = {
+    held: use.heldBytes / unitBytes,
+    heldInHeap: use.heapBytes / unitBytes,
+    log: use.logBytes / unitBytes,
+    lent: (use.lentBytes ?? 0) / unitBytes,
+  };
+  const sizes = { ...capacityOf(memory, heap), ...buffersOf(memory, heap, used) };
   if (use.isDefragmenting === true) sizes.recordCacheBytes -= sizes.defragmentationBytes;
   for (const name of Object.keys(sizes) as (keyof MemoryPlan)[])
     sizes[name] = Math.floor(sizes[name] * unitBytes);
@@ -175,7 +184,9 @@ function capacityOf(memory: number, heap: number): Capacity {
   };
 }
 
-function buffersOf(memory: number, heap: number, held: number, heldInHeap: number, log: number): Buffers {
+type Used = Readonly<Record<'held' | 'heldInHeap' | 'log' | 'lent', number>>;
+
+function buffersOf(memory: number, heap: number, { held, heldInHeap, log, lent }: Used): Buffers {
   const overhead = memory - dataMax(memory);
   const free = Math.max(0, dataMax(memory) - held);
   const spare = Math.max(SPARE_MIN, memory - BASE);
@@ -200,7 +211,7 @@ function buffersOf(memory: number, heap: number, held: number, heldInHeap: numbe
   const waitingMax = Math.max(WAITING.unasked, intake);
   const waiting = Math.min(waitingMax, ownWaiting + lendable * WAITING.freeShare);
   const unlent = lendable - (responses - ownResponses) - (waiting - ownWaiting);
-  const unit = Math.min(spare * UNIT_SHARE, ownUnit + unlent / CACHE_UNITS);
+  const unit = Math.min(spare * UNIT_SHARE, ownUnit + Math.max(0, unlent - lent) / CACHE_UNITS);
   const forwarded = Math.min(free, spareHeap - heldInHeap) * FORWARDED.freeShare;
   const cache = ({ units, max }: { units: number; max: number }): number => Math.min(max, unit * units);
 
@@ -209,6 +220,7 @@ function buffersOf(memory: number, heap: number, held: number, heldInHeap: numbe
     youngHalfBytes: youngHalf,
     freeBytes: free,
     intakeBytes: intake,
+    loanBytes: Math.max(0, unlent),
     queueBytes: queue,
     waitingBytes: waiting,
     waitingBytesMax: waitingMax,

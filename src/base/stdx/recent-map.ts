@@ -55,6 +55,11 @@ export class RecentMap<V> {
     return entries.sort(([a], [b]) => a - b);
   }
 
+  /** In no particular order, which is much cheaper than {@link entries}. */
+  values(): V[] {
+    return [...this.#old.values()].concat(this.#values.filter((value) => value !== undefined));
+  }
+
   clear(): void {
     this.#values.fill(undefined);
     this.#old.clear();

@@ -221,6 +221,7 @@ function newMember(
     requestTimeoutMs: requestTimeoutFor(options.electionMs),
   };
   const traffic = new Traffic(leader, () => memory.plan, temporaryFiles, refusals);
+  memory.lentBytes = () => traffic.intake.lentBytes;
   limitResponses();
   member = new Member(options, { ...parts, counters, pacing, memory });
   return { member, watchable, traffic, openEnded };

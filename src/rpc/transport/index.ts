@@ -8,6 +8,7 @@
  * `http2/connection.ts`.
  */
 export { Status } from '../../base/stdx/index.ts';
+export type { Claim } from './claims.ts';
 export type {
   CallSource,
   CallTrace,
@@ -27,6 +28,7 @@ export type { ClientOptions } from './grpc/client-options.ts';
 export type { HttpCall, HttpCallHandler } from './grpc/http-call.ts';
 export { OPEN_ENDED_CALL_BYTES, RECV_MESSAGE_BYTES_DEFAULT, SMALL_REQUEST_BYTES_MAX } from './grpc/limits.ts';
 export type { Metadata } from './grpc/metadata.ts';
+export { QueuePlaces } from './grpc/queue-places.ts';
 export { ServerConnection, type ShouldLeave } from './grpc/server-connection.ts';
 export type { ServerKeepaliveOptions, ServerOptions } from './grpc/server-options.ts';
 export { type SlowCallObserver, SlowCalls, type TimedCall } from './grpc/slow-calls.ts';
@@ -37,5 +39,5 @@ export { refusalFrames } from './http2/control-frames.ts';
 export { type Flushable, FlushQueue } from './http2/flush-queue.ts';
 export type { KeepaliveOptions } from './http2/keepalive.ts';
 export { SHARED_PIECE_BYTES, SharedPiece } from './http2/shared-piece.ts';
-export { type Claim, Intake, UNGRANTED_MESSAGE_BYTES_MAX } from './intake.ts';
+export { Intake, UNGRANTED_MESSAGE_BYTES_MAX } from './intake.ts';
 export { type Outlet, UnsentBytes } from './unsent-bytes.ts';

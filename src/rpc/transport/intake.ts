@@ -3,9 +3,13 @@
  * its sender may continue, so a granted message can always be completed. Senders can also deliver bytes without a
  * grant, within their flow-control windows. Those bytes count against a second allowance, the burst, and a call is
  * refused if they exceed it (docs/decisions/0013-fair-shares.md).
+ *
+ * A proxy may be unable to finish any message until all of them may arrive. Waiting messages then borrow free memory.
+ * Otherwise they do not, because a request that waits in its client costs nothing, and its timeout has not begun.
  */
 import type { Clock } from '../../base/platform/index.ts';
 import { assert } from '../../base/stdx/index.ts';
+import { type Account, type Claim, type Claimant, nextOf } from './claims.ts';
 import { InflationTurns } from './grpc/inflation-turns.ts';
 import { WindowShares } from './window-shares.ts';
 
@@ -35,6 +39,10 @@ const SLOW_SHARE = 1 / 2;
  * budget. Otherwise they could block it indefinitely: an election campaign may last for days.
  */
 const BLOCKED_CHECKS_MAX = 10;
+/** Once a sender is found to be blocked, the loan is open for so many checks. */
+const LENDING_CHECKS = 10;
+/** A stalled message keeps a grant from the loan for so long, unless the loan shrinks. Most of it may not fit into the burst. */
+const LOAN_MS = 30_000;
 
 interface Refusal {
   readonly code: number;
@@ -50,50 +58,12 @@ export interface IntakeOptions {
   readonly burstBytes: number;
   /** Lowers the burst while memory is needed elsewhere. */
   readonly burstBytesNow?: (() => number) | undefined;
+  /** The most bytes that may be lent on top of both while a sender is blocked. */
+  readonly loanBytes?: (() => number) | undefined;
   /** Is called for each call that would exceed both, or has waited too long in an outage. Returns its status. */
   readonly refuse: (isLate: boolean) => Refusal;
   /** While the server cannot get its requests done, returns how long a message may wait for that. */
   readonly outageWaitMs?: () => number | undefined;
-}
-
-/** The receiver of a call's messages. */
-export interface Claimant {
-  /** The message that had to wait may come now. */
-  onGranted(): void;
-  /** The sender has stalled and lost its grant. The message must ask again when more of it arrives. Returns the bytes still held. */
-  onLapsed(): number;
-  /** The call must end, and release its claim. */
-  onRefused(code: number, message: string): void;
-}
-
-/** The claims of one connection. */
-interface Account {
-  reservedBytes: number;
-  looseBytes: number;
-  /** The bytes of granted messages that have arrived since the last check. */
-  movedBytes: number;
-  slowCount: number;
-  readonly waiting: Set<Claim>;
-}
-
-/** One call's part of the request memory budget. Only {@link Intake} changes it. */
-export interface Claim {
-  readonly account: Account;
-  readonly claimant: Claimant;
-  state: 'none' | 'waiting' | 'granted' | 'lapsed' | 'handled';
-  /** When it began to wait, or was granted. */
-  since: number;
-  /**
-   * The bytes that a slow message takes from the allowance for slow messages. They replace `reservedBytes` until the
-   * message is answered or its grant lapses.
-   */
-  asideBytes: number;
-  /** The size of the message, and how much of the call's input is in memory. */
-  messageBytes: number;
-  heldBytes: number;
-  /** What the claim counts for, with a grant and without. */
-  reservedBytes: number;
-  looseBytes: number;
 }
 
 export class Intake {
@@ -106,10 +76,15 @@ export class Intake {
   readonly #claims = { granted: new Set<Claim>(), lapsed: new Set<Claim>(), handled: new Set<Claim>() };
   /** The granted messages that were found to be slow. */
   readonly #slow = new Set<Claim>();
+  /** The accounts that have answered a probe since the last check. */
+  readonly #answered = new Set<Account>();
+  /** The checks for which waiting messages are still granted from the loan. */
+  #lendingChecks = 0;
   #whenCalm: (() => void)[] = [];
   #reservedBytes = 0;
   #looseBytes = 0;
   #asideBytes = 0;
+  #lentBytes = 0;
   #waitingCount = 0;
   #blockedChecks = 0;
   /** The time of the last check that saw no outage. */
@@ -133,7 +108,11 @@ export class Intake {
   }
 
   get heldBytes(): number {
-    return this.#reservedBytes + this.#looseBytes + this.#asideBytes;
+    return this.#reservedBytes + this.#looseBytes + this.#asideBytes + this.#lentBytes;
+  }
+
+  get lentBytes(): number {
+    return this.#lentBytes;
   }
 
   /** The messages that wait for a grant. */
@@ -150,6 +129,7 @@ export class Intake {
       state: 'none',
       since: 0,
       asideBytes: 0,
+      lentBytes: 0,
       messageBytes: 0,
       heldBytes: 0,
       reservedBytes: 0,
@@ -166,12 +146,14 @@ export class Intake {
     // The size may come from a client's header. Whole numbers keep the sums exact.
     claim.messageBytes = Math.ceil(messageBytes);
     const { account } = claim;
+    const isResumed = claim.state === 'lapsed';
     const mayUseReserve =
       this.#isModest(account.reservedBytes + messageBytes) &&
       this.#reservedBytes + messageBytes <= this.#bytesMax * (1 + RESERVE_SHARE);
     if (mayUseReserve && account.waiting.size === 0) return this.#grant(claim);
     if (this.#turns.size === 0 && this.#fitsShare(claim) && this.#fits(claim)) return this.#grant(claim);
     this.#move(claim, 'waiting');
+    if (isResumed) account.resumed.add(claim);
     this.#armCheck();
     if (account.waiting.size === 1) this.#setSlowAside();
     // Those who wait may only have used up their own shares.
@@ -209,6 +191,13 @@ export class Intake {
     this.complete(claim, 0);
   }
 
+  noteAnswer(sender: object): void {
+    const account = this.#accounts.get(sender);
+    if (account?.isProbed !== true) return;
+    this.#answered.add(account);
+    this.#armCheck();
+  }
+
   /** Calls `next` once no message has had to wait for a while. */
   whenCalm(next: () => void): void {
     this.#whenCalm.push(next);
@@ -218,7 +207,15 @@ export class Intake {
   #accountOf(sender: object): Account {
     let account = this.#accounts.get(sender);
     if (account === undefined) {
-      account = { reservedBytes: 0, looseBytes: 0, movedBytes: 0, slowCount: 0, waiting: new Set() };
+      account = {
+        reservedBytes: 0,
+        looseBytes: 0,
+        movedBytes: 0,
+        slowCount: 0,
+        waiting: new Set(),
+        resumed: new Set(),
+        isProbed: false,
+      };
       this.#accounts.set(sender, account);
     }
     return account;
@@ -226,6 +223,11 @@ export class Intake {
 
   #burstBytesNow(): number {
     return Math.min(this.#burstBytes, this.#options.burstBytesNow?.() ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** What is left of the loan. It is negative if the loan has shrunk. */
+  #unlentBytes(): number {
+    return (this.#options.loanBytes?.() ?? 0) - this.#lentBytes;
   }
 
   #isModest(bytes: number): boolean {
@@ -248,13 +250,19 @@ export class Intake {
     if (before === 'waiting') {
       this.#waitingCount--;
       account.waiting.delete(claim);
+      account.resumed.delete(claim);
       if (account.waiting.size === 0) this.#turns.delete(account);
     } else if (before !== 'none') this.#claims[before].delete(claim);
+    if (before === 'lapsed') account.isProbed = false;
     if (this.#slow.delete(claim)) account.slowCount--;
     claim.state = state;
     if (state !== 'handled') {
       this.#asideBytes -= claim.asideBytes;
       claim.asideBytes = 0;
+    }
+    if (state !== 'handled' && state !== 'granted') {
+      this.#lentBytes -= claim.lentBytes;
+      claim.lentBytes = 0;
     }
     if (state === 'waiting' || state === 'granted') claim.since = this.#options.clock.now();
     if (state === 'waiting') {
@@ -277,10 +285,11 @@ export class Intake {
   #recount(claim: Claim): void {
     const { account, state, messageBytes, heldBytes } = claim;
     const isReserved = state === 'granted' || this.#claims.handled.has(claim);
-    const reserved = isReserved && claim.asideBytes === 0 ? messageBytes : 0;
+    const isElsewhere = claim.asideBytes + claim.lentBytes > 0;
+    const reserved = isReserved && !isElsewhere ? messageBytes : 0;
     let loose = heldBytes;
     if (state === 'granted') loose = Math.max(0, heldBytes - messageBytes);
-    else if (state === 'handled' && !isReserved && claim.asideBytes === 0) loose += messageBytes;
+    else if (state === 'handled' && !isReserved && !isElsewhere) loose += messageBytes;
     account.reservedBytes += reserved - claim.reservedBytes;
     this.#reservedBytes += reserved - claim.reservedBytes;
     account.looseBytes += loose - claim.looseBytes;
@@ -304,7 +313,10 @@ export class Intake {
       granted.size + handled.size > 0 || this.#reservedBytes === 0,
       'only a message that is granted or handled reserves bytes',
     );
-    assert(this.#asideBytes >= 0, 'bytes that were set aside are returned once');
+    assert(
+      this.#asideBytes >= 0 && this.#lentBytes >= 0,
+      'bytes that were set aside or lent are returned once',
+    );
   }
 
   #grant(claim: Claim): void {
@@ -318,15 +330,29 @@ export class Intake {
     if (this.#isGranting || this.#turns.size === 0) return;
     this.#isGranting = true;
     for (const account of this.#turns) {
-      const claim = account.waiting.values().next().value!;
-      if (!this.#fitsShare(claim)) continue;
+      const claim = nextOf(account)!;
+      if (account.isProbed || !this.#fitsShare(claim)) continue;
       if (!this.#fits(claim)) break;
       this.#blockedChecks = 0;
       this.#grant(claim);
       if (this.#turns.delete(account)) this.#turns.add(account);
       claim.claimant.onGranted();
     }
+    if (this.#lendingChecks > 0) this.#lend();
     this.#isGranting = false;
+  }
+
+  /** The connections do not take turns here, because a part of what it needs is of no use to a blocked sender. */
+  #lend(): void {
+    for (const account of this.#turns) {
+      for (let claim = nextOf(account); claim !== undefined && !account.isProbed; claim = nextOf(account)) {
+        if (claim.messageBytes > this.#unlentBytes()) return;
+        claim.lentBytes = claim.messageBytes;
+        this.#lentBytes += claim.lentBytes;
+        this.#grant(claim);
+        claim.claimant.onGranted();
+      }
+    }
   }
 
   #refuse(claim: Claim, isLate = false): void {
@@ -334,16 +360,22 @@ export class Intake {
     claim.claimant.onRefused(code, message);
   }
 
+  get #isStrained(): boolean {
+    return (
+      this.#turns.size + this.#slow.size + this.#answered.size + this.#lendingChecks + this.#lentBytes > 0
+    );
+  }
+
   #armCheck(): void {
     if (this.#isChecking) return;
     this.#isChecking = true;
     this.#options.clock.setTimer(CHECK_MS, () => {
       this.#expire();
-      if (this.#turns.size > 0 || this.#slow.size > 0) this.#unblock();
+      if (this.#isStrained) this.#unblock();
       if (!this.#hasWaited) for (const next of this.#whenCalm.splice(0)) next();
       this.#hasWaited = this.#turns.size > 0;
       this.#isChecking = false;
-      if (this.#turns.size > 0 || this.#slow.size > 0 || this.#whenCalm.length > 0) this.#armCheck();
+      if (this.#isStrained || this.#whenCalm.length > 0) this.#armCheck();
     });
   }
 
@@ -361,17 +393,10 @@ export class Intake {
       if (claim.state === 'waiting') this.#refuse(claim, true);
   }
 
-  /**
-   * Revokes the grants of senders that have stalled. The bytes that they still hold count against the burst from then
-   * on.
-   */
   #unblock(): void {
     const { granted, handled } = this.#claims;
-    for (const claim of granted) {
-      if (claim.account.movedBytes >= MOVED_BYTES_MIN) continue;
-      claim.heldBytes = claim.claimant.onLapsed();
-      this.#move(claim, 'lapsed');
-    }
+    this.#noteBlocked();
+    this.#revokeStalled();
     if (this.#turns.size > 0) this.#setSlowAside();
     if (this.#turns.size > 0 && ++this.#blockedChecks > BLOCKED_CHECKS_MAX) {
       for (const claim of handled) {
@@ -383,6 +408,42 @@ export class Intake {
     for (const { account } of granted) account.movedBytes = 0;
   }
 
+  /** Revokes the grants of senders that have stalled. The bytes that they still hold count against the burst from then on. */
+  #revokeStalled(): void {
+    const lentAfter = this.#options.clock.now() - LOAN_MS;
+    for (const claim of this.#claims.granted) {
+      const { account, claimant } = claim;
+      if (account.movedBytes >= MOVED_BYTES_MIN) continue;
+      if (claim.lentBytes > 0) {
+        if (claim.since > lentAfter && this.#unlentBytes() >= 0) continue;
+        if (this.#looseBytes + claim.heldBytes > this.#burstBytesNow()) {
+          this.#refuse(claim);
+          continue;
+        }
+      }
+      claim.heldBytes = claimant.onLapsed();
+      this.#move(claim, 'lapsed');
+      if (this.#turns.size === 0 || account.isProbed) continue;
+      account.isProbed = true;
+      if (claimant.probe === undefined) this.#answered.add(account);
+      else claimant.probe();
+    }
+    const bytesMax = this.#bytesMax + this.#burstBytesNow();
+    for (const claim of this.#claims.lapsed)
+      if (this.#reservedBytes + this.#looseBytes > bytesMax) this.#refuse(claim);
+  }
+
+  /** A sender that is there but does not go on may be blocked by a message that waits, even on another connection. */
+  #noteBlocked(): void {
+    this.#lendingChecks = Math.max(0, this.#lendingChecks - 1);
+    for (const account of this.#answered) {
+      if (!account.isProbed) continue;
+      account.isProbed = false;
+      this.#lendingChecks = LENDING_CHECKS;
+    }
+    this.#answered.clear();
+  }
+
   /** Keeps slow links from holding up fast ones. Their grants do not lapse, because then they might never finish. */
   #setSlowAside(): void {
     const grantedBy = this.#options.clock.now() - SLOW_MS;
@@ -391,6 +452,7 @@ export class Intake {
     const asideMax = this.#burstBytesNow() * SLOW_SHARE - this.#looseBytes;
     for (const claim of this.#claims.granted) {
       if (claim.since > grantedBy) return;
+      if (claim.lentBytes > 0) continue;
       if (!this.#slow.has(claim)) claim.account.slowCount++;
       this.#slow.add(claim);
       if (claim.asideBytes > 0 || this.#asideBytes + claim.messageBytes > asideMax) continue;

@@ -1,4 +1,5 @@
 /** Programs that hold a lock while they start many calls at once, on one connection with TLS. Every fourth call is a get. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { goProgram } from '../../../bench/go-program.ts';
 import { connect } from '../../../src/programs/exports/client.ts';
 import { TestClient } from '../../support/harness/clients/client.ts';
@@ -6,8 +7,6 @@ import { channelCredentials, runCommand } from '../../support/harness/index.ts';
 import { TRIAL_TIMEOUT_MS } from './limited-cluster.ts';
 
 export const CALLS = 30_000;
-/** Node.js closes a connection for which it has queued 5,000 frames. */
-const GRPC_JS_CALLS_MAX = 3000;
 const TTL_SECONDS = 10;
 const VALUE = 'v'.repeat(100);
 
@@ -19,12 +18,19 @@ export interface Imported {
 
 type Call = (key: string) => Promise<unknown>;
 
-async function failuresOf(put: Call, get: Call, openCallsMax = CALLS): Promise<string[]> {
+/** Other events are handled after every `callsPerTurn` calls. */
+async function failuresOf(
+  put: Call,
+  get: Call,
+  callsPerTurn = CALLS,
+  openCallsMax = CALLS,
+): Promise<string[]> {
   const failures: string[] = [];
   const calls: Promise<unknown>[] = [];
   for (let n = 1; n <= CALLS; n++) {
     if (n > openCallsMax) await calls[n - 1 - openCallsMax];
     calls.push((n % 4 === 0 ? get : put)(`import/${n}`).catch((error) => failures.push(`${error}`)));
+    if (n % callsPerTurn === 0) await nextTurn();
   }
   await Promise.all(calls);
   return failures;
@@ -55,7 +61,7 @@ async function withOwnClient(endpoint: string): Promise<Imported> {
   }
 }
 
-async function withGrpcJs(endpoint: string): Promise<Imported> {
+async function withGrpcJs(endpoint: string, openCallsMax?: number): Promise<Imported> {
   const client = new TestClient(endpoint, { credentials: channelCredentials({}) });
   const patient = { timeoutMs: TRIAL_TIMEOUT_MS };
   const { id } = await client.lease.grant({ ttl: TTL_SECONDS });
@@ -66,7 +72,9 @@ async function withGrpcJs(endpoint: string): Promise<Imported> {
   const renewing = setInterval(() => renewals.send({ id }), (TTL_SECONDS * 1000) / 3);
   try {
     const put: Call = (key) => client.kv.put({ key, value: VALUE }, patient);
-    const failures = await failuresOf(put, (key) => client.kv.range({ key }, patient), GRPC_JS_CALLS_MAX);
+    const get: Call = (key) => client.kv.range({ key }, patient);
+    // Starting them in one turn can take grpc-js longer than the TTL, and it would not send its own renewals meanwhile.
+    const failures = await failuresOf(put, get, 1000, openCallsMax);
     const hasLock = (await client.lease.timeToLive({ id })).ttl > 0;
     if (hasLock) await client.lease.revoke({ id });
     return { failures, hasLock };

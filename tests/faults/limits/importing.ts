@@ -54,6 +54,9 @@ const throughHaproxy: Route = async (member) => {
   return { endpoint, close: async () => child.kill('SIGKILL') };
 };
 
+/** Node.js closes a connection on which 5,000 calls wait for HAProxy's limit of streams. */
+const NODE_CALLS_MAX = 3000;
+
 const ROUTES: Readonly<Record<string, Route>> = {
   direct: async (endpoint) => ({ endpoint, close: async () => {} }),
   proxy: throughOwnProxy,
@@ -79,7 +82,10 @@ export async function* importEach(setting: Setting, kinds: RegExp): AsyncGenerat
       const { endpoint, close } = await route(follower.endpoint, setting.mebibytes);
       let details = `${CALLS} calls`;
       const quoin = await cluster.observe(async () => {
-        const { failures, hasLock } = await importer(endpoint);
+        const { failures, hasLock } = await importer(
+          endpoint,
+          route === throughHaproxy ? NODE_CALLS_MAX : undefined,
+        );
         details += `, of which ${failures.length} failed`;
         if (!hasLock) throw new Error('the lock was lost');
         if (failures.length > 0 && route !== throughHaproxy)

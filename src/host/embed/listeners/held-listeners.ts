@@ -8,9 +8,11 @@ import type { Socket } from 'node:net';
 import type { ByteStream, LogSink, Timer } from '../../../base/platform/index.ts';
 import { must } from '../../../base/stdx/index.ts';
 import { isOpenEnded } from '../../../member/api/index.ts';
+import { overloaded } from '../../../member/server/index.ts';
 import {
   FlushQueue,
   type HttpCallHandler,
+  QueuePlaces,
   refusalFrames,
   ServerConnection,
   type ServerOptions,
@@ -119,6 +121,7 @@ function asksFor(socket: Socket, path: string): boolean {
 export class HeldListeners {
   acceptedCount = 0;
   readonly #options: ListenerOptions;
+  readonly #queuePlaces: QueuePlaces | undefined;
   readonly #listeners: Listener[] = [];
   readonly #bound = new Map<MemberUrl, Listener>();
   readonly #connections = new Set<ServerConnection>();
@@ -136,6 +139,14 @@ export class HeldListeners {
 
   constructor(options: ListenerOptions) {
     this.#options = options;
+    const { connections } = options;
+    this.#queuePlaces =
+      connections &&
+      new QueuePlaces({
+        clock: serverClock,
+        spareBytes: connections.spareBytes,
+        refuse: () => overloaded(connections.refusals, 'connection-memory'),
+      });
   }
 
   /**
@@ -352,7 +363,11 @@ export class HeldListeners {
       log: this.#options.log,
       maxConcurrentStreams: this.#options.maxConcurrentStreams,
       spareBytes: this.#options.connections?.spareBytes,
-      ...(input && { isOpenEnded, ordinaryCallsMax: () => callsMaxFor(this.#options.connections!.plan()) }),
+      ...(input && {
+        isOpenEnded,
+        queuePlaces: this.#queuePlaces,
+        ordinaryCallsMax: () => callsMaxFor(this.#options.connections!.plan()),
+      }),
       keepalive: (servesHttp ? this.#options.keepaliveBesideHttp : undefined) ?? this.#options.keepalive,
       ...(this.#options.side === 'peer'
         ? { onDistrusted: (reason) => this.#noteDistrust(stream, reason) }

@@ -69,6 +69,7 @@ export class Traffic {
         return plan().waitingBytesMax;
       },
       burstBytesNow: waitingBytesNow,
+      loanBytes: () => plan().loanBytes,
       refuse: (isLate) => overloaded(refusals, isLate ? 'no-leader' : 'request-memory'),
       outageWaitMs: () => (member.hasLeader ? undefined : member.requestTimeoutMs),
     });

@@ -122,6 +122,8 @@ export class MemoryBudget {
   isDefragmenting = false;
   /** The size of the database while it is locked in memory. Buffers cannot borrow that, but the data can displace it. */
   lockedBytes = 0;
+  /** Returns what large requests have borrowed. */
+  lentBytes = (): number => 0;
   readonly #parts: MemoryBudgetParts;
   readonly #holders: Readonly<Record<HolderName, MemoryHolder>>;
   #foundBytes = 0;
@@ -238,7 +240,13 @@ export class MemoryBudget {
     const logBytes = this.#parts.logBytes?.() ?? 0;
     const { usedHeapBytes: heapBytes, isDefragmenting } = this;
     const heldBytes = this.usedBytes + this.lockedBytes;
-    this.plan = memoryPlan(reading, { heldBytes, heapBytes, logBytes, isDefragmenting });
+    this.plan = memoryPlan(reading, {
+      heldBytes,
+      heapBytes,
+      logBytes,
+      lentBytes: this.lentBytes(),
+      isDefragmenting,
+    });
     if (before !== undefined && before.bytes !== reading.bytes) {
       sink.log('info', 'the memory limit has changed', limitFields(reading));
       this.#parts.onResize?.();

@@ -2,10 +2,12 @@
 import type { Http2Connection } from '../http2/connection.ts';
 import { writeRaw } from '../http2/control-frames.ts';
 import { ErrorCode } from '../http2/frame.ts';
+import { STREAMS_MAX } from '../http2/limits.ts';
 import { streamLimitFrame } from '../http2/settings.ts';
 import type { StreamLimit } from '../http2/stream-limit.ts';
 import type { Outlet, UnsentBytes } from '../unsent-bytes.ts';
 import type { CallSource } from './call.ts';
+import { CallQueue } from './call-queue.ts';
 import type { RequestHead } from './request-head.ts';
 import type { GrpcServerCall } from './server-call.ts';
 import type { ServerOptions } from './server-options.ts';
@@ -17,12 +19,17 @@ const REPORTED_BYTES_MIN = 16_384;
 export class ConnectionSource implements CallSource, Outlet {
   /** Called when a call begins. */
   onCall: ((call: GrpcServerCall) => void) | undefined;
+  /** Only the connection of a Node.js client has one. */
+  queue: CallQueue | undefined;
+  /** The calls that have begun so far. */
+  begunCount = 0;
   readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
   readonly #limit: StreamLimit;
   readonly #options: ServerOptions;
   readonly #unsent: UnsentBytes | undefined;
   readonly #backlog: WriteBacklog | undefined;
   #isKeptAway = false;
+  #announcedCount: number;
 
   constructor(
     connection: Http2Connection<GrpcServerCall, RequestHead>,
@@ -33,8 +40,10 @@ export class ConnectionSource implements CallSource, Outlet {
     this.#limit = limit;
     this.#options = options;
     this.#unsent = options.unsent;
+    this.#announcedCount = limit.announced;
     this.#backlog =
-      options.writes && new WriteBacklog(connection, limit, options, options.writes, () => this.#announce());
+      options.writes &&
+      new WriteBacklog(connection, this, limit, options, options.writes, () => this.#announce());
     connection.sender.onLoaded = (bytes) => options.unsent?.add(this, bytes);
     connection.sender.onShared = options.onHeld;
   }
@@ -44,8 +53,42 @@ export class ConnectionSource implements CallSource, Outlet {
     call.heldSince = this.#options.heldSince?.();
     this.#connection.addStream(call);
     if (call.head.isOpenEnded) this.markOpenEnded(call);
-    this.#backlog?.noteOpened();
     this.onCall?.(call);
+  }
+
+  /** Returns false if a new gRPC call has to wait, or has been refused. The first one tells which kind of client this is. */
+  admits(call: GrpcServerCall): boolean {
+    const { queuePlaces } = this.#options;
+    if (
+      this.begunCount === 0 &&
+      queuePlaces !== undefined &&
+      call.mayBeFromNode &&
+      this.queue === undefined
+    ) {
+      this.queue = new CallQueue(this.#connection, this.#limit, queuePlaces, () => this.#announce());
+      this.queue.askForPlace();
+    }
+    return this.queue?.holds(call) !== true;
+  }
+
+  noteBegun(call: GrpcServerCall): void {
+    this.queue?.begun.add(call.id >>> 1, call);
+    this.begunCount++;
+    this.#backlog?.noteOpened();
+  }
+
+  noteRemoved(call: GrpcServerCall): void {
+    this.queue?.begun.delete(call.id >>> 1);
+    this.queue?.advance(call);
+  }
+
+  calls(): GrpcServerCall[] {
+    return this.queue?.begun.values() ?? this.#connection.streams();
+  }
+
+  /** The open streams, without the calls in the queue. */
+  get callCount(): number {
+    return this.#connection.streamCount - (this.queue?.count ?? 0);
   }
 
   /** The call no longer counts towards the stream limit. */
@@ -56,7 +99,12 @@ export class ConnectionSource implements CallSource, Outlet {
   }
 
   #announce(): void {
-    writeRaw(this.#connection.sender.out, streamLimitFrame(this.#limit.announced));
+    this.queue?.advance();
+    const unlimitedCount = Math.min(this.#options.maxConcurrentStreams, STREAMS_MAX);
+    const count = this.queue?.hasPlace === true ? unlimitedCount : this.#limit.announced;
+    if (count === this.#announcedCount) return;
+    this.#announcedCount = count;
+    writeRaw(this.#connection.sender.out, streamLimitFrame(count));
   }
 
   keepAway(): void {
@@ -110,5 +158,6 @@ export class ConnectionSource implements CallSource, Outlet {
   close(): void {
     this.#unsent?.forget(this);
     this.#backlog?.stop();
+    this.queue?.close();
   }
 }

@@ -5,9 +5,12 @@
  * message is granted.
  */
 import { copyOf } from '../../../base/stdx/index.ts';
+import type { Claim } from '../claims.ts';
 import type { Http2Connection } from '../http2/connection.ts';
-import { type Claim, type Intake, UNGRANTED_MESSAGE_BYTES_MAX } from '../intake.ts';
+import { NARROW_STREAM_WINDOW_BYTES } from '../http2/limits.ts';
+import { type Intake, UNGRANTED_MESSAGE_BYTES_MAX } from '../intake.ts';
 import { countRefused } from './call-accounting.ts';
+import type { ConnectionSource } from './connection-source.ts';
 import { GRANTED_AHEAD_BYTES } from './limits.ts';
 import { type EncodingError, inflateMessage, isTooLarge } from './message-encoding.ts';
 import type { RequestHead } from './request-head.ts';
@@ -17,18 +20,27 @@ import { assemblyBytesMaxOf, type ServerOptions } from './server-options.ts';
 /** The credit that a call gets without a grant, however small the window of its connection's streams is. */
 const INVITED_BYTES_MAX = 2 * UNGRANTED_MESSAGE_BYTES_MAX;
 
+/** Marks the ping that asks a stalled sender for a sign of life. */
+const STALL_PING = 0x7374616c;
+
 function heldBytesOf({ assembler, compressed }: GrpcServerCall): number {
   return assembler!.heldBytes + (compressed?.bytes.length ?? 0);
 }
 
 export class HeldRequests {
   readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
+  readonly #source: ConnectionSource;
   readonly #intake: Intake | undefined;
   readonly #bytesMax: number;
   readonly #options: ServerOptions;
   #bytes = 0;
 
-  constructor(connection: Http2Connection<GrpcServerCall, RequestHead>, options: ServerOptions) {
+  constructor(
+    connection: Http2Connection<GrpcServerCall, RequestHead>,
+    source: ConnectionSource,
+    options: ServerOptions,
+  ) {
+    this.#source = source;
     this.#connection = connection;
     this.#options = options;
     this.#intake = options.intake;
@@ -46,6 +58,10 @@ export class HeldRequests {
     const intake = this.#intake;
     assembler.trim();
     const heldBytes = heldBytesOf(call);
+    if (call.isQueued) {
+      if (intake !== undefined && heldBytes > NARROW_STREAM_WINDOW_BYTES) this.#narrow(intake);
+      return this.#source.queue!.noteInput(call, heldBytes);
+    }
     if (intake !== undefined && (heldBytes > 0 || call.claim !== undefined)) {
       const claim = (call.claim ??= this.#open(intake, call));
       if (
@@ -110,6 +126,10 @@ export class HeldRequests {
     else if (this.#intake !== undefined && this.#intake.waitingCount > 0) this.#narrow(this.#intake);
   }
 
+  notePong(payload: number): void {
+    if (payload === STALL_PING) this.#intake?.noteAnswer(this);
+  }
+
   release(call: GrpcServerCall): void {
     call.assembler = undefined;
     this.#forgetCompressed(call);
@@ -142,6 +162,7 @@ export class HeldRequests {
         countRefused(call, code);
         call.owner.abort(call, code, message);
       },
+      probe: () => this.#connection.sendPing(STALL_PING),
     });
   }
 
@@ -175,8 +196,11 @@ export class HeldRequests {
     connection.windows.narrow(() => {
       for (const call of connection.streams()) this.#credit(call);
     });
-    intake.whenCalm(() => {
-      if (!connection.closed) connection.windows.widen();
-    });
+    const widen = (): void => {
+      if (connection.closed) return;
+      if (this.#source.queue?.count) intake.whenCalm(widen);
+      else connection.windows.widen();
+    };
+    intake.whenCalm(widen);
   }
 }

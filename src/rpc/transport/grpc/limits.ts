@@ -56,6 +56,14 @@ export const EXTRA_STREAMS_STEP = 256;
 /** The extra streams of a server. A write's deadline runs once it has arrived, so a healthy server must get through them in a few seconds. */
 export const SERVER_EXTRA_STREAMS_MAX = 2 * EXTRA_STREAMS_MAX;
 
+/** The memory of a queued call without its header fields, and what its first input adds beyond the bytes. */
+export const QUEUED_CALL_BYTES = 600;
+export const QUEUED_INPUT_BYTES = 400;
+/** The memory that is promised to a connection whose calls queue in the server. It holds the 5,000 small ones that Node.js could. */
+export const PLACE_BYTES = 10_000_000;
+/** How often those promises are checked against the memory, and a connection may ask for one. */
+export const PLACE_REVIEW_MS = 1000;
+
 /** Maximum number of distinct client version strings that are counted separately. */
 export const CLIENT_VERSIONS_MAX = 64;
 /** A longer one counts as unknown, because every scrape repeats it. */

@@ -1,8 +1,8 @@
 /** One RPC on the server: the stream and its call in one object, as nearly every stream is a short call. */
 import type { Phase, PhaseMark } from '../../../base/platform/index.ts';
 import { discardPieces, type Piece } from '../../../base/stdx/index.ts';
+import type { Claim } from '../claims.ts';
 import { Http2Stream } from '../http2/stream.ts';
-import type { Claim } from '../intake.ts';
 import type { Outlet } from '../unsent-bytes.ts';
 import type { CallSource, CallTrace, StreamCall } from './call.ts';
 import { OPEN_ENDED_CALL_BYTES } from './limits.ts';
@@ -16,7 +16,12 @@ export interface ServerCallOwner {
   readonly remoteAddress: string;
   readonly certifiedName: string | undefined;
   readonly slowCalls: SlowCalls | undefined;
-  readonly source: CallSource & Outlet & { reset(call: GrpcServerCall): void; noteKept(bytes: number): void };
+  readonly source: CallSource &
+    Outlet & {
+      reset(call: GrpcServerCall): void;
+      noteKept(bytes: number): void;
+      noteRemoved(call: GrpcServerCall): void;
+    };
   reply(call: GrpcServerCall, message: Uint8Array, start: number, end: number): void;
   readonly hasRoom: boolean;
   replyPieces(call: GrpcServerCall, pieces: readonly Piece[]): void;
@@ -29,6 +34,8 @@ export interface ServerCallOwner {
   /** Sends the trailers that were waiting for the queue. */
   writeTrailers(call: GrpcServerCall): void;
   callDrained(call: GrpcServerCall): void;
+  /** Begins a call that was queued. */
+  startCall(call: GrpcServerCall): void;
   resumeCall(call: GrpcServerCall): void;
   onReset(call: GrpcServerCall): void;
 }
@@ -42,6 +49,8 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   /** The handler of a stream has had a message. */
   hasMessage = false;
   paused = false;
+  /** It waits in its connection's `CallQueue`. */
+  isQueued = false;
   deadlineAt = Number.POSITIVE_INFINITY;
   /** When it came, if calls of its method are timed. */
   startedAt = 0;
@@ -106,16 +115,21 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
 
   /** True while further messages must wait. */
   get isHeld(): boolean {
-    return this.paused || this.compressed !== undefined;
+    return this.paused || this.isQueued || this.compressed !== undefined;
+  }
+
+  /** `node:http2` sends no user agent of its own, so this is false only for the libraries that are known not to use it. */
+  get mayBeFromNode(): boolean {
+    return !/\b(?:quoin|tonic|grpc-(?:c|go|java|dotnet))\b/.test(this.metadata('user-agent') ?? '');
   }
 
   /**
-   * False for a caller that ends its side right after its requests, because that one waits for the answer, and for our own
-   * client and gRPC's libraries for C, Go and Java, which cancel with a reset alone.
+   * False for a caller that ends its side right after its requests, because that one waits for the answer, and for clients
+   * other than Node.js, which cancel with a reset alone.
    */
   get mayBeCancelling(): boolean {
     if (this.head.handler?.kind !== 'stream' || (this.hasMessage && !this.headersSent)) return false;
-    return !/\b(?:quoin|grpc-(?:c|go|java))\b/.test(this.metadata('user-agent') ?? '');
+    return this.mayBeFromNode;
   }
 
   get path(): string {
@@ -227,6 +241,10 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   override abort(): void {
     this.owner.source.reset(this);
     this.owner.onReset(this);
+  }
+
+  override removed(): void {
+    this.owner.source.noteRemoved(this);
   }
 
   override drained(): void {

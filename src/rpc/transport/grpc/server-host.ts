@@ -61,8 +61,8 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   /** The connection is constructed with its host, so it is attached afterwards, before any event. */
   attach(connection: Http2Connection<GrpcServerCall, RequestHead>, limit: StreamLimit): void {
     this.#connection = connection;
-    this.#requests = new HeldRequests(connection, this.#options);
     this.source = new ConnectionSource(connection, limit, this.#options);
+    this.#requests = new HeldRequests(connection, this.source, this.#options);
     this.#responses = new ResponseSender(connection, this.source, this.#onIdle, () => this.onRoom());
     this.#held = new HeldCalls(connection, (call, buf, start, end) => {
       call.enter('handle');
@@ -102,25 +102,22 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       return;
     }
     if (head.isHttp) return this.#openHttp(id, head, endStream);
-    const call = new GrpcServerCall(
-      id,
-      connection.peer.initialWindowBytes,
-      connection.streamWindowBytes,
-      head,
-      this,
-    );
+    const { peer, streamWindowBytes } = connection;
+    const call = new GrpcServerCall(id, peer.initialWindowBytes, streamWindowBytes, head, this);
     call.remoteClosed = endStream;
     this.source.add(call);
     if (head.timeoutMs !== Number.POSITIVE_INFINITY) {
       call.deadlineAt = this.#deadlines.begin(head.timeoutMs);
     }
-    const handler = head.handler;
-    if (handler === undefined) {
-      this.#refuse(call);
-      return;
-    }
-    if (handler.kind === 'stream') this.#open(call, handler.handle);
-    if (endStream && !call.finished) this.#ended(call);
+    if (head.handler === undefined) this.#refuse(call);
+    else if (this.source.admits(call)) this.startCall(call);
+  }
+
+  startCall(call: GrpcServerCall): void {
+    const handler = call.head.handler!;
+    this.source.noteBegun(call);
+    if (handler.kind === 'stream' && !call.finished) this.#open(call, handler.handle);
+    this.resumeCall(call);
   }
 
   /**
@@ -170,7 +167,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       handler !== undefined &&
       handler.kind === 'unary' &&
       call.assembler === undefined &&
-      !call.dispatched &&
+      !(call.dispatched || call.isQueued) &&
       isOneMessage(buf, start, end, this.#options.maxRecvMessageBytes)
     ) {
       this.#dispatch(call, handler.handle, buf, start + MESSAGE_PREFIX_BYTES, end);
@@ -235,7 +232,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     if (call.isHeld) call.uncreditedBytes += end - start;
     else call.recvConsumed += end - start;
     this.#deliver(call, call.assembler, end - start);
-    if (!call.dispatched && call.mark === undefined && call.head.handler?.kind === 'unary')
+    if (!call.dispatched && !call.isQueued && call.mark === undefined && call.head.handler?.kind === 'unary')
       this.slowCalls?.enter(call, 'receive');
   }
 
@@ -436,6 +433,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   }
 
   onPong(payload: number): void {
+    this.#requests.notePong(payload);
     this.#onPong(payload);
   }
 

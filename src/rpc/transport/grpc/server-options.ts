@@ -8,6 +8,7 @@ import type { UnsentBytes } from '../unsent-bytes.ts';
 import type { ServiceTable } from './call.ts';
 import type { CallCounters } from './call-counters.ts';
 import type { HttpCallHandler } from './http-call.ts';
+import type { QueuePlaces } from './queue-places.ts';
 import type { SlowCalls } from './slow-calls.ts';
 import type { WriteProgress } from './write-progress.ts';
 
@@ -42,6 +43,8 @@ export interface ServerOptions {
   readonly writes?: WriteProgress | undefined;
   /** The memory that is left for extra streams. It is negative if some must be taken back. */
   readonly spareBytes?: (() => number) | undefined;
+  /** One for all connections of a server; without it the calls of Node.js clients wait in the client, like all others. */
+  readonly queuePlaces?: QueuePlaces | undefined;
   readonly keepalive: ServerKeepaliveOptions;
   /** Decompresses gzip. Returns undefined if it is invalid, and 'too large' if it would exceed `maxBytes`. */
   readonly gunzip: (bytes: Uint8Array, maxBytes: number) => Uint8Array | undefined | 'too large';

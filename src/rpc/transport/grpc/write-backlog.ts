@@ -27,15 +27,23 @@ const BACKLOG_SHARE_MIN = 1 / 4;
 const RAISED_FACTOR = 4;
 const KEPT_FACTOR = 2;
 
+/** A connection's calls that are open, and all that it has begun. Those that wait in a `CallQueue` are neither. */
+interface BegunCalls {
+  calls(): GrpcServerCall[];
+  readonly callCount: number;
+  readonly begunCount: number;
+}
+
 export class WriteBacklog {
   readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
+  readonly #calls: BegunCalls;
   readonly #limit: StreamLimit;
   readonly #options: ServerOptions;
   readonly #progress: WriteProgress;
   readonly #announce: () => void;
   #timer: Timer | undefined;
   #checks = 0;
-  #checkedId = 0;
+  #checkedCount = 0;
   #extraCount = 0;
   /** The most writes that have waited since the last review. */
   #peakCount = 0;
@@ -45,12 +53,14 @@ export class WriteBacklog {
 
   constructor(
     connection: Http2Connection<GrpcServerCall, RequestHead>,
+    calls: BegunCalls,
     limit: StreamLimit,
     options: ServerOptions,
     progress: WriteProgress,
     announce: () => void,
   ) {
     this.#connection = connection;
+    this.#calls = calls;
     this.#limit = limit;
     this.#options = options;
     this.#progress = progress;
@@ -59,18 +69,18 @@ export class WriteBacklog {
 
   /** True if the write that has just arrived has taken one of the streams that are kept for other calls. */
   get refusesWrites(): boolean {
-    return this.#isRefusing && this.#connection.streamCount > this.#limit.base + this.#extraCount;
+    return this.#isRefusing && this.#calls.callCount > this.#limit.base + this.#extraCount;
   }
 
   /** The memory of the extra streams that the client has not opened yet. It must not be promised to anybody else. */
   get promisedBytes(): number {
     if (this.#extraCount === 0) return 0;
-    const usedCount = Math.max(0, this.#connection.streamCount - this.#limit.base);
+    const usedCount = Math.max(0, this.#calls.callCount - this.#limit.base);
     return Math.max(0, this.#extraCount - usedCount) * this.#callBytes;
   }
 
   noteOpened(): void {
-    if (this.#timer === undefined && this.#limit.isNearlyReachedAt(this.#connection.streamCount)) this.#arm();
+    if (this.#timer === undefined && this.#limit.isNearlyReachedAt(this.#calls.callCount)) this.#arm();
   }
 
   stop(): void {
@@ -79,21 +89,21 @@ export class WriteBacklog {
   }
 
   #arm(): void {
-    this.#checkedId = this.#connection.lastStreamId;
+    this.#checkedCount = this.#calls.begunCount;
     this.#timer = this.#options.clock.setTimer(BACKLOG_CHECK_MS, () => this.#check());
   }
 
   #check(): void {
     this.#timer = undefined;
     const limit = this.#limit;
-    const { streamCount, lastStreamId } = this.#connection;
-    // At its limit, a client opens as many streams as have ended. Their IDs are two apart.
+    const { callCount, begunCount } = this.#calls;
+    // At its limit, a connection begins as many calls as have ended.
     const isBlocked =
-      limit.isNearlyReachedAt(streamCount) && (lastStreamId - this.#checkedId) / 2 < BRISK_CALLS_PER_CHECK;
+      limit.isNearlyReachedAt(callCount) && begunCount - this.#checkedCount < BRISK_CALLS_PER_CHECK;
     if (isBlocked || limit.isRaised) this.#adjust(isBlocked);
     // Announcing a limit may have ended the connection.
     if (this.#connection.closed) return;
-    if (limit.isRaised || limit.isNearlyReachedAt(streamCount)) this.#arm();
+    if (limit.isRaised || limit.isNearlyReachedAt(callCount)) this.#arm();
     if (this.#extraCount > 0) this.#options.onHeld?.();
   }
 
@@ -136,7 +146,7 @@ export class WriteBacklog {
   #countBacklog(): number {
     let count = 0;
     let bytes = 0;
-    for (const call of this.#connection.streams()) {
+    for (const call of this.#calls.calls()) {
       if (!call.dispatched || call.finished || call.requestBytes > SMALL_REQUEST_BYTES_MAX) continue;
       if (!this.#progress.isWrite(call.path)) continue;
       count++;

@@ -39,11 +39,12 @@ export class StreamTable<S extends Http2Stream> {
     if (stream.isOpenEnded) this.#openEndedCount--;
     if (this.#newest === stream) this.#newest = undefined;
     else this.#streams.delete(placeOf(stream.id));
+    stream.removed();
   }
 
   /** In order of opening. */
   all(): S[] {
-    const all = this.#streams.entries().map(([, stream]) => stream);
+    const all = this.#streams.values().sort((a, b) => a.id - b.id);
     if (this.#newest !== undefined) all.push(this.#newest);
     return all;
   }

@@ -54,6 +54,9 @@ export abstract class Http2Stream {
   /** The rest of a message is lost. Only a server sends messages from files, so only its calls need this. */
   abort(): void {}
 
+  /** Called once the connection has forgotten the stream. */
+  removed(): void {}
+
   /** Called when the send queue can accept data again. */
   abstract drained(): void;
 }
