@@ -15,6 +15,7 @@ import {
   CATCH_UP_POLLS,
   HALF_CLOSE_MS,
   LARGE_REQUEST_BYTES,
+  PAUSE_MEMORY_TIMEOUTS,
   PAUSE_MS_MIN,
   PROPOSAL_GAP_MS,
 } from './limits.ts';
@@ -138,7 +139,7 @@ export class AbandonedRequests {
     this.#catchUp = undefined;
     this.#caughtUpAt = now;
     if (catchUp.pausedAt !== undefined) {
-      this.#pauses = this.#pauses.filter(({ to }) => now - to <= this.#timeoutMs);
+      this.#pauses = this.#pauses.filter(({ to }) => now - to <= PAUSE_MEMORY_TIMEOUTS * this.#timeoutMs);
       this.#pauses.push({ from: catchUp.pausedAt, to: now });
       this.#lastPauseEnd = now;
     }

@@ -311,6 +311,8 @@ export const SEARCHED_APPENDS_MAX = 256;
 
 /** A tick that is this late shows that the process was paused. */
 export const PAUSE_MS_MIN = 100;
+/** A pause is remembered for this many request timeouts, because a call may wait long between its headers and its handler. */
+export const PAUSE_MEMORY_TIMEOUTS = 10;
 /** A quiet member's ticks miss short pauses, so it also catches up on its input if it has proposed nothing for this long. */
 export const PROPOSAL_GAP_MS = 200;
 /** One poll accepts a connection, the next reads its request, and the third reads its end. */

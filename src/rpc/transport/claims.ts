@@ -2,6 +2,8 @@
 
 /** The receiver of a call's messages. */
 export interface Claimant {
+  /** The sender's host and port. */
+  readonly address?: string;
   /** The message that had to wait may come now. */
   onGranted(): void;
   /** The sender has stalled and lost its grant. The message must ask again when more of it arrives. Returns the bytes still held. */
@@ -14,6 +16,8 @@ export interface Claimant {
 
 /** The claims of one connection. */
 export interface Account {
+  /** See `originOf`. */
+  readonly origin: string;
   reservedBytes: number;
   looseBytes: number;
   /** The bytes of granted messages that have arrived since the last check. */

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { ManualClock } from '../../../tests/support/fixtures/manual-clock.ts';
 import { frame, grpcMessage } from '../../../tests/support/fixtures/transport/raw-peer.ts';
 import { ServerFixture } from '../../../tests/support/fixtures/transport/server-fixture.ts';
-import type { Claim } from './claims.ts';
+import type { Claim, Claimant } from './claims.ts';
 import { Flag, FrameType } from './http2/frame.ts';
 import { Intake } from './intake.ts';
 
@@ -26,7 +26,7 @@ class Scene {
   });
 
   /** Announces messages of 1 MB, by default all on one connection. */
-  ask(count: number, isSpread = false): Claim[] {
+  ask(count: number, isSpread = false, traits: Partial<Claimant> = {}): Claim[] {
     const shared = {};
     return Array.from({ length: count }, () => {
       const sender = isSpread ? {} : shared;
@@ -38,6 +38,7 @@ class Scene {
           this.intake.release(claim);
         },
         probe: () => void this.#probed.add(sender),
+        ...traits,
       });
       this.intake.ask(claim, MB);
       return claim;
@@ -82,6 +83,17 @@ test('messages that wait for a slow server borrow nothing', () => {
   for (const claim of inState(scene.ask(20), 'granted')) scene.intake.complete(claim, MB);
   scene.pass(4000);
   assert.equal(scene.intake.heldBytes, 3 * MB);
+});
+
+test('a sender that is blocked lets no other host borrow, and one that cannot be probed no gRPC client', () => {
+  for (const stalled of [{ address: '10.0.0.2:5' }, { address: '10.0.0.1:5', probe: undefined }]) {
+    const scene = new Scene();
+    const direct = scene.ask(20, false, { address: '10.0.0.1:4' });
+    for (const claim of inState(direct, 'granted')) scene.intake.complete(claim, MB);
+    scene.ask(1, false, stalled as Partial<Claimant>);
+    scene.pass(3000);
+    assert.equal(inState(direct, 'waiting').length, 17);
+  }
 });
 
 test('a client that pauses again and again gets no more credit meanwhile, and is not refused', () => {

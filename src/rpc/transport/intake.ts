@@ -7,8 +7,10 @@
  * A proxy may be unable to finish any message until all of them may arrive. Waiting messages then borrow free memory.
  * Otherwise they do not, because a request that waits in its client costs nothing, and its timeout has not begun.
  */
+
 import type { Clock } from '../../base/platform/index.ts';
 import { assert } from '../../base/stdx/index.ts';
+import { BlockedSenders, originOf } from './blocked-senders.ts';
 import { type Account, type Claim, type Claimant, nextOf } from './claims.ts';
 import { InflationTurns } from './grpc/inflation-turns.ts';
 import { WindowShares } from './window-shares.ts';
@@ -39,8 +41,6 @@ const SLOW_SHARE = 1 / 2;
  * budget. Otherwise they could block it indefinitely: an election campaign may last for days.
  */
 const BLOCKED_CHECKS_MAX = 10;
-/** Once a sender is found to be blocked, the loan is open for so many checks. */
-const LENDING_CHECKS = 10;
 /** A stalled message keeps a grant from the loan for so long, unless the loan shrinks. Most of it may not fit into the burst. */
 const LOAN_MS = 30_000;
 
@@ -76,10 +76,7 @@ export class Intake {
   readonly #claims = { granted: new Set<Claim>(), lapsed: new Set<Claim>(), handled: new Set<Claim>() };
   /** The granted messages that were found to be slow. */
   readonly #slow = new Set<Claim>();
-  /** The accounts that have answered a probe since the last check. */
-  readonly #answered = new Set<Account>();
-  /** The checks for which waiting messages are still granted from the loan. */
-  #lendingChecks = 0;
+  readonly #blocked = new BlockedSenders();
   #whenCalm: (() => void)[] = [];
   #reservedBytes = 0;
   #looseBytes = 0;
@@ -122,7 +119,7 @@ export class Intake {
 
   /** `sender` is the same object for all calls of a connection. */
   open(sender: object, claimant: Claimant): Claim {
-    const account = this.#accountOf(sender);
+    const account = this.#accountOf(sender, claimant);
     return {
       account,
       claimant,
@@ -194,7 +191,7 @@ export class Intake {
   noteAnswer(sender: object): void {
     const account = this.#accounts.get(sender);
     if (account?.isProbed !== true) return;
-    this.#answered.add(account);
+    this.#blocked.noteAnswer(account);
     this.#armCheck();
   }
 
@@ -204,10 +201,11 @@ export class Intake {
     this.#armCheck();
   }
 
-  #accountOf(sender: object): Account {
+  #accountOf(sender: object, claimant: Claimant): Account {
     let account = this.#accounts.get(sender);
     if (account === undefined) {
       account = {
+        origin: originOf(claimant),
         reservedBytes: 0,
         looseBytes: 0,
         movedBytes: 0,
@@ -338,14 +336,18 @@ export class Intake {
       if (this.#turns.delete(account)) this.#turns.add(account);
       claim.claimant.onGranted();
     }
-    if (this.#lendingChecks > 0) this.#lend();
+    if (!this.#blocked.isEmpty) this.#lend();
     this.#isGranting = false;
   }
 
   /** The connections do not take turns here, because a part of what it needs is of no use to a blocked sender. */
   #lend(): void {
     for (const account of this.#turns) {
-      for (let claim = nextOf(account); claim !== undefined && !account.isProbed; claim = nextOf(account)) {
+      for (
+        let claim = nextOf(account);
+        claim !== undefined && this.#blocked.mayBorrow(account);
+        claim = nextOf(account)
+      ) {
         if (claim.messageBytes > this.#unlentBytes()) return;
         claim.lentBytes = claim.messageBytes;
         this.#lentBytes += claim.lentBytes;
@@ -361,9 +363,7 @@ export class Intake {
   }
 
   get #isStrained(): boolean {
-    return (
-      this.#turns.size + this.#slow.size + this.#answered.size + this.#lendingChecks + this.#lentBytes > 0
-    );
+    return this.#turns.size + this.#slow.size + this.#lentBytes > 0 || !this.#blocked.isEmpty;
   }
 
   #armCheck(): void {
@@ -395,7 +395,7 @@ export class Intake {
 
   #unblock(): void {
     const { granted, handled } = this.#claims;
-    this.#noteBlocked();
+    this.#blocked.check();
     this.#revokeStalled();
     if (this.#turns.size > 0) this.#setSlowAside();
     if (this.#turns.size > 0 && ++this.#blockedChecks > BLOCKED_CHECKS_MAX) {
@@ -425,23 +425,12 @@ export class Intake {
       this.#move(claim, 'lapsed');
       if (this.#turns.size === 0 || account.isProbed) continue;
       account.isProbed = true;
-      if (claimant.probe === undefined) this.#answered.add(account);
+      if (claimant.probe === undefined) this.#blocked.noteAnswer(account);
       else claimant.probe();
     }
     const bytesMax = this.#bytesMax + this.#burstBytesNow();
     for (const claim of this.#claims.lapsed)
       if (this.#reservedBytes + this.#looseBytes > bytesMax) this.#refuse(claim);
-  }
-
-  /** A sender that is there but does not go on may be blocked by a message that waits, even on another connection. */
-  #noteBlocked(): void {
-    this.#lendingChecks = Math.max(0, this.#lendingChecks - 1);
-    for (const account of this.#answered) {
-      if (!account.isProbed) continue;
-      account.isProbed = false;
-      this.#lendingChecks = LENDING_CHECKS;
-    }
-    this.#answered.clear();
   }
 
   /** Keeps slow links from holding up fast ones. Their grants do not lapse, because then they might never finish. */

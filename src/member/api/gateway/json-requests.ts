@@ -136,6 +136,7 @@ export class JsonRequests implements BodyReader {
 
   #openClaim(intake: Intake): Claim {
     return intake.open(this.#sender, {
+      address: this.#call.remoteAddress,
       onGranted: () => this.#resumeFlow(),
       onLapsed: () => this.#heldBytes,
       onRefused: (code, message) => this.#call.fail(code, message),

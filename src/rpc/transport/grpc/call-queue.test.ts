@@ -4,7 +4,9 @@ import { test } from 'node:test';
 import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.ts';
 import { type EchoLog, testOptions } from '../../../../tests/support/fixtures/transport/echo-service.ts';
 import { MemoryStream, settle } from '../../../../tests/support/fixtures/transport/memory-stream.ts';
+import { ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.ts';
 import { EMPTY_BYTES, equalBytes } from '../../../base/stdx/index.ts';
+import { FrameType } from '../http2/frame.ts';
 import { Intake } from '../intake.ts';
 import { CallCounters } from './call-counters.ts';
 import { ClientConnection } from './client-connection.ts';
@@ -41,6 +43,14 @@ class Scene {
       queuePlaces: new QueuePlaces({ clock, spareBytes, refuse }),
       spareBytes,
     };
+  }
+
+  /** Returns the stream limits that a client with the default settings is told after its first call. */
+  limitsFor(userAgent: string): number[] {
+    const fixture = new ServerFixture(this.#options, this.clock).open();
+    const frames = fixture.send(fixture.peer.request(1, LATER, [['user-agent', userAgent]]));
+    const settings = frames.filter(({ type, flags }) => type === FrameType.SETTINGS && flags === 0);
+    return settings.map(({ payload }) => Buffer.from(payload).readUInt32BE(2));
   }
 
   /** The connection has made its first call. */
@@ -106,12 +116,25 @@ test('the server takes all calls of a Node.js client, and begins them in order w
 });
 
 test('the calls of other clients wait in the client', () => {
-  for (const agent of ['grpc-go/1.80.0', 'grpc-python/1.86.1 grpc-c/50.0.0', 'tonic/0.14.2', 'quoin']) {
+  for (const agent of [
+    'grpc-go/1.80.0',
+    'grpc-python/1.86.1 grpc-c/50.0.0',
+    'tonic/0.14.2',
+    'quoin',
+    'h2load nghttp2/1.52.0',
+  ]) {
     const scene = new Scene();
     const { client, server } = scene.connect(agent);
     scene.send(client, 2 * LIMIT);
     assert.equal(server.streamCount, LIMIT, agent);
   }
+});
+
+test('a client that leaves server push on counts as Node.js, unless it names another library', () => {
+  assert.deepEqual(
+    ['importer/1.0', 'grpc-go/1.80.0'].map((agent) => new Scene().limitsFor(agent)),
+    [[100_000], []],
+  );
 });
 
 test('a renewal passes the queue, and so does a read once stuck writes have got extra streams', () => {

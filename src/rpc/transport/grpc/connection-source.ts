@@ -62,7 +62,7 @@ export class ConnectionSource implements CallSource, Outlet {
     if (
       this.begunCount === 0 &&
       queuePlaces !== undefined &&
-      call.mayBeFromNode &&
+      call.isFromNode(this.#connection.peer.allowsPush) &&
       this.queue === undefined
     ) {
       this.queue = new CallQueue(this.#connection, this.#limit, queuePlaces, () => this.#announce());

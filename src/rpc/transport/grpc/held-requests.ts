@@ -149,6 +149,7 @@ export class HeldRequests {
 
   #open(intake: Intake, call: GrpcServerCall): Claim {
     return intake.open(this, {
+      address: call.remoteAddress,
       onGranted: () => {
         this.#set(call, 0);
         if (call.compressed === undefined) this.#credit(call);

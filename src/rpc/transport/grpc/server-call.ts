@@ -40,6 +40,10 @@ export interface ServerCallOwner {
   onReset(call: GrpcServerCall): void;
 }
 
+function isOtherLibrary(call: GrpcServerCall): boolean {
+  return /\b(?:quoin|grpc-(?:c|go|java))\b/.test(call.metadata('user-agent') ?? '');
+}
+
 export class GrpcServerCall extends Http2Stream implements StreamCall {
   readonly head: RequestHead;
   readonly owner: ServerCallOwner;
@@ -118,18 +122,21 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
     return this.paused || this.isQueued || this.compressed !== undefined;
   }
 
-  /** `node:http2` sends no user agent of its own, so this is false only for the libraries that are known not to use it. */
-  get mayBeFromNode(): boolean {
-    return !/\b(?:quoin|tonic|grpc-(?:c|go|java|dotnet))\b/.test(this.metadata('user-agent') ?? '');
+  /**
+   * A program on `node:http2` may have any user agent. But it leaves server push on, which proxies and most other libraries
+   * turn off.
+   */
+  isFromNode(allowsPush: boolean): boolean {
+    return allowsPush ? !isOtherLibrary(this) : /\bgrpc-node\b/.test(this.metadata('user-agent') ?? '');
   }
 
   /**
-   * False for a caller that ends its side right after its requests, because that one waits for the answer, and for clients
-   * other than Node.js, which cancel with a reset alone.
+   * False for a caller that ends its side right after its requests, because that one waits for the answer, and for our own
+   * client and gRPC's libraries for C, Go and Java, which cancel with a reset alone.
    */
   get mayBeCancelling(): boolean {
     if (this.head.handler?.kind !== 'stream' || (this.hasMessage && !this.headersSent)) return false;
-    return this.mayBeFromNode;
+    return !isOtherLibrary(this);
   }
 
   get path(): string {

@@ -28,6 +28,7 @@ export interface PeerSettings {
   maxConcurrentStreams: number;
   initialWindowBytes: number;
   frameBytesMax: number;
+  allowsPush: boolean;
 }
 
 export function defaultSettings(): PeerSettings {
@@ -36,6 +37,7 @@ export function defaultSettings(): PeerSettings {
     maxConcurrentStreams: UNLIMITED,
     initialWindowBytes: WINDOW_BYTES_DEFAULT,
     frameBytesMax: FRAME_BYTES_MAX,
+    allowsPush: true,
   };
 }
 
@@ -66,6 +68,7 @@ function applySetting(id: number, value: number, role: Side, settings: PeerSetti
       break;
     case SettingId.ENABLE_PUSH:
       if (value > 1 || (value === 1 && role === 'client')) return ErrorCode.PROTOCOL_ERROR;
+      settings.allowsPush = value === 1;
       break;
     case SettingId.MAX_CONCURRENT_STREAMS:
       settings.maxConcurrentStreams = value;
