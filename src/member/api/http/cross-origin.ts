@@ -41,13 +41,16 @@ export const FOREIGN_PAGE: HttpResponse = {
 };
 
 /** The headers that let a listed page read the response. */
-export function corsHeaders({ cors }: HttpOptions, origin: string | undefined): Record<string, string> {
+export function corsHeaders({ cors }: HttpOptions, request: HttpRequest): Record<string, string> {
+  const origin = request.header('origin');
   const allowed = cors.includes('*') ? '*' : cors.find((listed) => listed === origin);
   if (allowed === undefined) return {};
+  // A page may name its deadline. Any other gets etcd's list.
+  const namesDeadline = request.header('access-control-request-headers')?.includes('grpc-timeout') === true;
   return {
     'Access-Control-Allow-Methods': 'POST, GET, OPTIONS, PUT, DELETE',
     'Access-Control-Allow-Origin': allowed,
-    'Access-Control-Allow-Headers': 'accept, content-type, authorization, grpc-timeout',
+    'Access-Control-Allow-Headers': `accept, content-type, authorization${namesDeadline ? ', grpc-timeout' : ''}`,
   };
 }
 

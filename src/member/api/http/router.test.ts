@@ -267,10 +267,10 @@ describe('origins', () => {
   test('OPTIONS is served for any path', () => {
     const { answers } = ask('/any', { method: 'OPTIONS' });
     assert.deepEqual([answers[0]!.status, answers[0]!.body], [200, '']);
-    assert.equal(
-      answers[0]!.headers['Access-Control-Allow-Headers'],
-      'accept, content-type, authorization, grpc-timeout',
-    );
+    assert.equal(answers[0]!.headers['Access-Control-Allow-Headers'], 'accept, content-type, authorization');
+    const headers = { 'access-control-request-headers': 'content-type,grpc-timeout' };
+    const [withDeadline] = ask('/any', { method: 'OPTIONS', headers }).answers;
+    assert.match(withDeadline!.headers['Access-Control-Allow-Headers']!, /grpc-timeout/);
     assert.equal(answers[0]!.headers['Access-Control-Allow-Methods'], 'POST, GET, OPTIONS, PUT, DELETE');
   });
 });

@@ -61,7 +61,7 @@ export class HttpRouter {
   }
 
   #serveBrowsers(options: HttpOptions, request: HttpRequest, respond: Respond): void {
-    const cors = corsHeaders(options, request.header('origin'));
+    const cors = corsHeaders(options, request);
     const send = ({ status, headers, body }: HttpResponse): void =>
       respond({ status, headers: Object.assign({}, cors, headers), body });
     if (request.method === 'OPTIONS') return send({ status: 200, headers: {}, body: '' });
