@@ -6,7 +6,8 @@
 
 /** Events that call back at once and set off hardly any promise: nearly all there are. */
 const SHORT: ReadonlySet<string> = new Set(['timer', 'turn', 'message']);
-const SHORT_TURNS = 10;
+/** A timer that ends a wait can resume about twenty functions. */
+const SHORT_TURNS = 32;
 /** A disk completion passes through a few dozen functions. */
 const USUAL_TURNS = 256;
 /** Reading a chunk of the log adds a link to the chain for every frame in it. */
