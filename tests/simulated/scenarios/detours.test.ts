@@ -112,6 +112,22 @@ scenario('among four, no member removes the only relay of the leader', async (cl
   for (const { client } of far) await cluster.until(() => client.put('key', 'value'));
 });
 
+scenario(
+  'Raft learns that messages may be lost when a new stream replaces one that hangs',
+  async (cluster) => {
+    const [leader, follower] = await launch(cluster);
+    let isReported = false;
+    leader.process!.node.wrap({
+      after(event) {
+        isReported ||= event.kind === 'report-unreachable' && event.peer === follower.memberId;
+      },
+    });
+    leader.parts.web!.breakLink(leader.address, follower.address, 'forget');
+    await follower.client.put('key', 'value');
+    assert.ok(isReported);
+  },
+);
+
 scenario('a frozen member does not delay the removal of another', async (cluster) => {
   const [leader, frozen, removed] = await launch(cluster, undefined, 'abcde');
   await cluster.sleep(6000);

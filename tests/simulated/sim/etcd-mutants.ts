@@ -11,6 +11,7 @@ export const ETCD_MUTANTS: readonly ClusterMutant[] = [
         replace: 'if (false)',
       },
     ],
+    scenarios: 'detours',
   },
   {
     name: 'a removed member gets responses',
