@@ -6,5 +6,5 @@ export const LEADER_RATE_MIN = 0.999;
 /** A follower uses the best timestamp of this period and the one before. Older ones would hide that the leader's clock has lost time. */
 export const TIMESTAMP_PERIOD_MS = 1000;
 
-/** A write whose client may leave unseen is sent again only this long after its arrival. That is enough to replace a killed leader. */
+/** A write whose client may leave unseen is sent again only this long after its arrival. That is enough for an early election. */
 export const UNSEEN_REPEAT_MS = 500;
