@@ -79,7 +79,7 @@ export function restoreFlagsOf({ name, dataDir, peerUrl, initialCluster }: Membe
 
 /** Resolves with undefined if the member does not report the metric. */
 export async function metricOf(member: MemberProcess, name: string): Promise<number | undefined> {
-  const { body } = await httpGet(`${member.clientUrl}/metrics`, 5000);
+  const { body } = await httpGet(`${member.clientUrl}/metrics`, 5000, member.tls);
   const value = new RegExp(`^${name} (.*)$`, 'm').exec(body)?.[1];
   return value === undefined ? undefined : Number(value);
 }

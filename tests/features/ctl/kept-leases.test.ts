@@ -11,7 +11,7 @@ import {
   TestAuthority,
   withLatency,
 } from '../../support/harness/index.ts';
-import { enableAuth } from '../backup/support.ts';
+import { enableAuth, metricOf } from '../backup/support.ts';
 import { runAsEtcdctl, runQuoinctl } from './runners.ts';
 import { Running } from './running.ts';
 
@@ -72,7 +72,8 @@ describe('leases of quoinctl', { skip: skipWithoutServer('quoin') }, () => {
       const lease = await client.lease(TTL);
       const { id } = lease;
       const keeper = await handOver(t, local, lease, ...flags);
-      await eventually(async () => (await keysBelow(client, 'l/')).length === 2);
+      // The holders watch their keys. The waiter watches once it knows its place, and only then do other members renew for it.
+      await eventually(async () => (await metricOf(local, 'etcd_debugging_mvcc_watcher_total')) === 3);
 
       await local[fault]();
       await eventually(() => client.put('serves', 'again', { timeoutMs: 1000 }).then(() => true));
