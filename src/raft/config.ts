@@ -17,8 +17,8 @@ export interface RaftConfig {
   /** A leader that does not hear from a quorum for an election time-out steps down; voters keep its lease meanwhile. */
   readonly checkQuorum: boolean;
   readonly readOnly: ReadOnlyMode;
-  /** A follower names its term when it asks for a read index, and a leader counts that as its response to a heartbeat (docs/decisions/0029-one-round-trip.md). */
-  readonly shortensReads?: boolean;
+  /** Reads and writes through a follower take one round trip where they can (docs/decisions/0029-one-round-trip.md). */
+  readonly savesRoundTrips?: boolean;
   /** Maximum payload of one append. At least one entry is always sent. */
   readonly bytesPerMessageMax: number;
   /** Maximum number of appends in flight to one follower. */

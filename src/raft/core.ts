@@ -46,6 +46,10 @@ export class RaftCore {
   pendingConfIndex = 0;
   /** Leader: payload appended and not yet applied. */
   uncommittedBytes = 0;
+  /** Leader: the followers to which its owner lets it announce its durable index. */
+  announcesTo: readonly NodeId[] = [];
+  /** Follower: the leader of `term` has its log on disk up to here. */
+  announced = 0;
 
   /** To be sent at once. */
   messages: Message[] = [];

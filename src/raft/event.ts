@@ -47,6 +47,8 @@ export type RaftEvent =
   | { readonly kind: 'forget-leader' }
   /** The owner is about to arrange an election itself. The randomized timeout is moved to at least `ticks`, within its range. */
   | { readonly kind: 'postpone-election'; readonly ticks: number }
+  /** From now on in this term, a leader announces its durable index to these followers only. No choice is unsafe. */
+  | { readonly kind: 'allow-announcements'; readonly followers: readonly NodeId[] }
   /** The last message to this peer was definitely lost. */
   | { readonly kind: 'report-unreachable'; readonly peer: NodeId }
   /**

@@ -95,6 +95,8 @@ export interface HeartbeatMessage extends Envelope {
    * The context that a leader of another implementation expects back, as a number; undefined if it sent none.
    */
   readonly echo?: bigint;
+  /** The leader's log is durable up to here. Such a heartbeat gets no response. */
+  readonly announced?: number;
   /** What the leader's monotonic clock showed when this left, in milliseconds. The network adds it, and Raft ignores it. */
   readonly timestamp?: number;
 }
@@ -106,6 +108,8 @@ export interface HeartbeatResponseMessage extends Envelope {
   readonly readRound: number;
   /** The heartbeat's `echo`. */
   readonly echo?: bigint;
+  /** How far the follower has this leader's log on disk, or 0. A follower that takes no announcements does not say. */
+  readonly durable?: number;
 }
 
 /** InstallSnapshot, for a follower whose next entry is compacted away. */
@@ -162,6 +166,8 @@ export interface ReadIndexResponseMessage extends Envelope {
   readonly context: bigint;
   /** Meaningless if `reject`. */
   readonly index: number;
+  /** If set, `index` is not committed yet, and the leader of this term only announces it. */
+  readonly tentativeInTerm?: number;
   /**
    * The leader dropped the request, because it lost leadership or has too many waiting. The read may be
    * retried.

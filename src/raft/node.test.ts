@@ -210,7 +210,7 @@ test('a heartbeat commits no more than its receiver is known to hold', () => {
 
 test("a follower's request confirms a read only in the leader's term, and only if the two are a quorum", () => {
   const responsesTo = (askedInTerm: number | undefined, voters: NodeId[], isCommitted = true) => {
-    const bench = new Bench({ shortensReads: true }, [], voters);
+    const bench = new Bench({ savesRoundTrips: true }, [], voters);
     bench.node.step({ kind: 'campaign' });
     bench.persist(bench.take());
     for (const voter of voters.slice(1)) bench.grant(voter);

@@ -16,8 +16,10 @@ import { EntryKind, NOBODY } from './entry.ts';
 import type { RaftEvent, StepResult } from './event.ts';
 import { handle } from './handlers.ts';
 import { assertState } from './invariants.ts';
+import { blockedReadRound } from './leader/reads.ts';
 import type { LogStorage } from './log/storage.ts';
 import type { Message } from './message.ts';
+import { commitAnnounced } from './receive/announcement.ts';
 import { forgetLeader } from './receive/forget-leader.ts';
 import { propose, receivePropose } from './receive/propose.ts';
 import { requestReadIndex } from './receive/read-index.ts';
@@ -110,10 +112,9 @@ export class RaftNode {
     return this.#raft.log.lastIndex();
   }
 
-  /** Storage durably has the log up to here, and no pending write replaces any of it. It is 0 while a snapshot is pending. */
+  /** See {@link RaftLog.stableIndex}. */
   get stableIndex(): number {
-    const { snapshot, offset } = this.#raft.log.unstable;
-    return snapshot === null ? offset - 1 : 0;
+    return this.#raft.log.stableIndex;
   }
 
   /** The first index that the log still has. */
@@ -157,6 +158,11 @@ export class RaftNode {
     return this.#raft.committedInTerm;
   }
 
+  /** The round of the oldest read that a quorum has confirmed, but that waits to learn what a follower has committed; or 0. */
+  get blockedReadRound(): number {
+    return blockedReadRound(this.#raft);
+  }
+
   step(event: RaftEvent): StepResult {
     const raft = this.#raft;
     switch (event.kind) {
@@ -191,6 +197,9 @@ export class RaftNode {
         return 'ok';
       case 'postpone-election':
         postponeElection(raft, event.ticks);
+        return 'ok';
+      case 'allow-announcements':
+        raft.announcesTo = event.followers;
         return 'ok';
       case 'report-unreachable':
         reportUnreachable(raft, event.peer);
@@ -229,6 +238,7 @@ export class RaftNode {
   #persisted(append: AppendWork): void {
     for (const message of append.responses) if (message.to === this.#raft.id) this.#accept(message);
     if (append.ack !== null) persisted(this.#raft, append.ack);
+    commitAnnounced(this.#raft);
   }
 
   /** True if {@link takeUpdate} would return any work. */

@@ -71,6 +71,7 @@ export class Reporter {
     assert(this.#completion === null, 'the last update was completed by advance');
     if (raft.reads.roundWanted && raft.isLeader) broadcastHeartbeat(raft);
     const { log } = raft;
+    raft.reads.releaseTentative(log.committed);
     const softState: SoftState | null = this.#softChanged() ? { role: raft.role, leader: raft.leader } : null;
     const hardState = this.#hardChanged() ? raft.hardState : null;
     const entries = log.unstable.hasPendingEntries ? log.unstable.pendingEntries() : NO_ENTRIES;

@@ -9,6 +9,7 @@ import { TurningAway } from './away/turning-away.ts';
 import { BatchTimes } from './batch-times.ts';
 import { WriteDeadlines } from './deadlines/write-deadlines.ts';
 import { Failover } from './failover/failover.ts';
+import { FollowerPace } from './follower-pace.ts';
 import { ForwardedProposals } from './forwarded-proposals.ts';
 import { Handovers, type OwnState } from './handover/handovers.ts';
 import { Leadership } from './leadership.ts';
@@ -74,6 +75,7 @@ export class MemberWiring {
   readonly contact: LeaderContact;
   readonly turningAway: TurningAway;
   readonly stalledLeader: StalledLeader;
+  readonly pace: FollowerPace;
   readonly ticker: Ticker;
   readonly intake: PeerIntake;
   readonly updates: UpdateHandler;
@@ -129,6 +131,7 @@ export class MemberWiring {
     if (options.waitsForTimeouts !== true) this.failover = new Failover(options, { ...parts, ...this });
     this.turningAway = this.#newTurningAway(options, given);
     this.stalledLeader = this.#newStalledLeader(options, given);
+    this.pace = new FollowerPace(options, given);
     this.ticker = this.#newTicker(options, given, member);
     const all = { ...parts, ...this, ...member, retries: this.failover?.retries };
     this.intake = new PeerIntake({

@@ -147,6 +147,10 @@ export class Member {
     return this.#node.commitIndex;
   }
 
+  get hasUnappliedEntries(): boolean {
+    return this.#node.lastIndex > this.machine.appliedIndex;
+  }
+
   /** True while the member is a learner, which serves almost no requests. */
   get isLearner(): boolean {
     return this.#parts.roster.isLearner;
@@ -390,7 +394,8 @@ export class Member {
     this.#parts.stalledLeader.tick(now);
     this.turningAway.tick(now);
     leadership.tick(now, this.requestTimeoutMs);
-    this.leases.tick(this.commitIndex, this.#node.lastIndex);
+    this.#parts.pace.tick(now);
+    this.leases.tick(this.commitIndex, this.#node.lastIndex, this.#node.blockedReadRound);
     if (this.isReady) this.storageChecks.tick();
     writer.sealWhenIdle();
     if (this.#node.hasUpdate()) this.#process();

@@ -18,6 +18,7 @@ import {
 import type { Applier } from './applier.ts';
 import type { BatchTimes } from './batch-times.ts';
 import type { ProposalRetries } from './failover/proposal-retries.ts';
+import type { FollowerPace } from './follower-pace.ts';
 import { combineAcknowledgements } from './log/acknowledgements.ts';
 import type { LogWriter, WriteOrder } from './log/log-writer.ts';
 import type { StateMaintenance } from './maintenance/state-maintenance.ts';
@@ -40,6 +41,7 @@ export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | '
   readonly snapshots: SnapshotExchange;
   readonly maintenance: StateMaintenance;
   readonly roster: Roster;
+  readonly pace: Pick<FollowerPace, 'noteHeartbeat'>;
   readonly publication: Publication;
   /** Called when the leader or this member's role has changed. */
   onLeader(leader: NodeId): void;
@@ -123,6 +125,7 @@ export class UpdateHandler {
 
   #send(message: Message): void {
     assert(message.to !== this.#options.memberId, 'a member sends no message to itself');
+    if (message.kind === 'heartbeat') this.#parts.pace.noteHeartbeat(message);
     if (message.kind !== 'snapshot') return this.#parts.network.send(message);
     this.#parts.snapshots.send(message);
     this.#parts.maintenance.noteSnapshotWanted();

@@ -81,21 +81,26 @@ export function tickHeartbeat(raft: RaftCore): void {
   for (const progress of raft.tracker.members) {
     if (progress.probesDue < PROBES_DUE_MAX) progress.probesDue++;
   }
+  // A round of its own lets the owner time the responses.
+  if (raft.config.savesRoundTrips === true) raft.reads.roundWanted = true;
   broadcastHeartbeat(raft);
+}
+
+/** Beyond `match` the follower may hold entries of a deposed leader, which must not be committed. */
+export function heartbeatCommit({ log: { committed } }: RaftCore, progress: Progress): number {
+  return progress.match < committed ? progress.match : committed;
 }
 
 /** Sends heartbeats to all followers, and begins the round that reads are waiting for. */
 export function broadcastHeartbeat(raft: RaftCore): void {
   const reads = raft.reads;
   reads.beginRound();
-  const committed = raft.log.committed;
   for (const progress of raft.tracker.members) {
     if (progress.id === raft.id) {
       progress.readRound = reads.round;
       continue;
     }
-    // Beyond `match` the follower may hold entries of a deposed leader, which must not be committed.
-    const commit = progress.match < committed ? progress.match : committed;
+    const commit = heartbeatCommit(raft, progress);
     raft.send({
       kind: 'heartbeat',
       from: raft.id,

@@ -54,6 +54,11 @@ export class RaftLog {
     return this.unstable.lastIndex() ?? this.#storage.lastIndex();
   }
 
+  /** Storage durably has the log up to here, and no pending write replaces any of it. It is 0 while a snapshot is pending. */
+  get stableIndex(): number {
+    return this.unstable.snapshot === null ? this.unstable.offset - 1 : 0;
+  }
+
   /** The term at `index`; null if it is compacted or beyond the end. */
   term(index: number): number | null {
     const held = this.unstable.term(index);

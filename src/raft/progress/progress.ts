@@ -36,6 +36,13 @@ export class Progress {
   learner = false;
   /** The latest read-confirmation round this node has answered, see `reads.ts`. */
   readRound = 0;
+  /** The latest round in which it has also reported its durable index, and whether its last response did. */
+  reportedRound = 0;
+  reportsDurable = false;
+  /** The last entry that it has forwarded to this leader. */
+  forwarded = 0;
+  /** The highest durable index that was announced to it. It may have committed that much. */
+  announced = 0;
   /**
    * The number of regular heartbeats whose response may trigger a probe. Heartbeats that only confirm reads
    * do not count: under heavy load each would cost a redundant append.

@@ -17,7 +17,7 @@ export interface WaitingRead {
   /** The asking node: this one, or the follower that forwarded the request. */
   readonly from: NodeId;
   readonly context: bigint;
-  /** The commit index when it was asked. */
+  /** The highest index that any node may have committed when it was asked. */
   readonly index: number;
   /** Confirmed once a quorum has answered this round. */
   readonly round: number;
@@ -37,6 +37,8 @@ export class ReadQueue {
   #forwarded = new Set<bigint>();
   #forwardedBefore = new Set<bigint>();
   #forwardedTicks = 0;
+  /** The forwarded reads whose index is not committed yet. It may never be, so the owner must not wait for it. */
+  #tentative: ReadState[] = [];
   /** The last round whose heartbeats were sent in this term. */
   round = 0;
   /** Reads wait for a round that has not begun. */
@@ -88,10 +90,15 @@ export class ReadQueue {
     this.round++;
   }
 
-  /** A quorum has answered `round`: takes the reads this confirms. */
-  takeConfirmed(round: number): readonly WaitingRead[] {
+  /** The round of the read that has waited longest, or 0. */
+  get oldestRound(): number {
+    return this.#waiting[0]?.round ?? 0;
+  }
+
+  /** Takes the oldest reads, up to the first that is not confirmed. */
+  takeWhile(isConfirmed: (read: WaitingRead) => boolean): readonly WaitingRead[] {
     let count = 0;
-    while (count < this.#waiting.length && this.#waiting[count]!.round <= round) count++;
+    while (count < this.#waiting.length && isConfirmed(this.#waiting[count]!)) count++;
     return count === 0 ? [] : this.#waiting.splice(0, count);
   }
 
@@ -112,6 +119,23 @@ export class ReadQueue {
   /** True if the forwarded read was still waiting for a response. Only the first response counts. */
   takeForwarded(context: bigint): boolean {
     return this.#forwarded.delete(context) || this.#forwardedBefore.delete(context);
+  }
+
+  holdTentative(context: bigint, index: number): void {
+    this.#tentative.push({ context, index });
+  }
+
+  /** Confirms the reads whose tentative index is now committed, and forgets those that have ended otherwise. */
+  releaseTentative(committed: number): void {
+    if (this.#tentative.length === 0) return;
+    this.#tentative = this.#tentative.filter((read) => {
+      if (read.index <= committed && this.takeForwarded(read.context)) this.states.push(read);
+      return this.#isForwarded(read.context);
+    });
+  }
+
+  #isForwarded(context: bigint): boolean {
+    return this.#forwarded.has(context) || this.#forwardedBefore.has(context);
   }
 
   /** The leader changed: the forwarded reads cannot be answered any more. */

@@ -1,5 +1,6 @@
 import type { RaftCore } from '../core.ts';
-import { releasePostponedReads } from '../leader/reads.ts';
+import { announce } from '../leader/announcements.ts';
+import { releaseConfirmedReads, releasePostponedReads } from '../leader/reads.ts';
 import { broadcastAppend, maybeCommit, maybeSendAppend } from '../leader/replication.ts';
 import type { AppendResponseMessage } from '../message.ts';
 import type { Progress } from '../progress/progress.ts';
@@ -36,25 +37,28 @@ export function receiveAppendResponse(raft: RaftCore, message: AppendResponseMes
   const from = raft.tracker.get(message.from);
   if (from === null) return;
   from.recentActive = true;
-  if (message.reject) {
-    receiveRejection(raft, from, message);
-    return;
-  }
+  if (message.reject) receiveRejection(raft, from, message);
+  else acknowledge(raft, from, message.index);
+}
+
+/** The node has this leader's log on disk up to `index`. */
+export function acknowledge(raft: RaftCore, from: Progress, index: number): void {
   // No node holds more of this leader's log than the leader: such an ack is from an earlier incarnation of
   // that member.
-  if (message.index > raft.log.lastIndex()) return;
-  const fresh = from.acked(message.index);
-  if (!fresh && !(from.match === message.index && from.state === 'probe')) return;
-  advanceState(raft, from, message.index);
+  if (index > raft.log.lastIndex()) return;
+  const fresh = from.acked(index);
+  if (!fresh && !(from.match === index && from.state === 'probe')) return;
+  advanceState(raft, from, index);
   const isSelf = from.id === raft.id;
   if (maybeCommit(raft)) {
     releasePostponedReads(raft);
     broadcastAppend(raft);
+    releaseConfirmedReads(raft);
   } else if (!isSelf && from.canBumpCommit(raft.log.committed)) {
     // It was paused when the commit index advanced.
     maybeSendAppend(raft, from, true);
   }
-  if (isSelf) return;
+  if (isSelf) return announce(raft, index);
   // The ack may have opened the window for several appends.
   while (maybeSendAppend(raft, from, false));
   if (from.id === raft.transferee && from.match === raft.log.lastIndex()) sendTimeoutNow(raft, from.id);

@@ -2,6 +2,7 @@ import type { RaftCore } from '../core.ts';
 import { releaseConfirmedReads } from '../leader/reads.ts';
 import { maybeSendAppend } from '../leader/replication.ts';
 import type { HeartbeatResponseMessage } from '../message.ts';
+import { acknowledge } from './append-response.ts';
 
 /**
  * The follower is reachable, so lost appends may be resent. The response also counts toward its read round.
@@ -10,6 +11,11 @@ export function receiveHeartbeatResponse(raft: RaftCore, message: HeartbeatRespo
   const from = raft.tracker.get(message.from);
   if (from === null) return;
   from.recentActive = true;
+  const { readRound, durable } = message;
+  from.reportsDurable = durable !== undefined;
+  // The follower may have committed what it has, and its acknowledgement may be late or lost.
+  if (durable !== undefined && durable > from.match && from.announced > raft.log.committed)
+    acknowledge(raft, from, Math.min(durable, from.announced));
   if (from.probesDue > 0) {
     from.probesDue--;
     from.flowPaused = false;
@@ -17,7 +23,8 @@ export function receiveHeartbeatResponse(raft: RaftCore, message: HeartbeatRespo
     // flight.
     if (from.match < raft.log.lastIndex() || from.state === 'probe') maybeSendAppend(raft, from, true);
   }
-  if (message.readRound <= from.readRound || message.readRound > raft.reads.round) return;
-  from.readRound = message.readRound;
+  if (readRound > raft.reads.round) return;
+  if (readRound > from.readRound) from.readRound = readRound;
+  if (durable !== undefined && readRound > from.reportedRound) from.reportedRound = readRound;
   releaseConfirmedReads(raft);
 }

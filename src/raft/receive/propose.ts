@@ -44,8 +44,11 @@ export function propose(
  */
 export function receivePropose(
   raft: RaftCore,
-  { entries, boundTerm, deadlines }: ProposeMessage,
+  { from, entries, boundTerm, deadlines }: ProposeMessage,
 ): StepResult {
   if (boundTerm !== undefined && !(raft.isLeader && raft.term === boundTerm)) return 'other-term';
-  return propose(raft, entries, false, undefined, deadlines);
+  const result = propose(raft, entries, false, undefined, deadlines);
+  const sender = raft.isLeader && result === 'ok' ? raft.tracker.get(from) : null;
+  if (sender !== null) sender.forwarded = raft.log.lastIndex();
+  return result;
 }

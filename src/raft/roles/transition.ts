@@ -40,6 +40,8 @@ function reset(raft: RaftCore, term: number): void {
   raft.tracker.resetProgress(raft.id, raft.log.lastIndex());
   raft.pendingConfIndex = 0;
   raft.uncommittedBytes = 0;
+  raft.announcesTo = [];
+  raft.announced = 0;
 }
 
 function enter(raft: RaftCore, role: Role, reason: RoleReason): void {

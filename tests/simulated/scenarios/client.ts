@@ -110,6 +110,29 @@ export class Client {
     return revisions;
   }
 
+  /** Opens a watch, asks for its progress once, and resolves with the revision of the response. */
+  progress(key: string, startRevision: number): Promise<number> {
+    const { queue } = this.#host.parts;
+    return new Promise((resolve, reject) => {
+      const send = (fields: Partial<wire.WatchRequest>): void =>
+        queue.after(1, 'timer', () =>
+          call.write(wire.WatchRequest.toBytes(wire.WatchRequest.create(fields))),
+        );
+      const call = this.#host.call('/etcdserverpb.Watch/Watch', undefined, {
+        message: (bytes) => {
+          const { created, events, header } = wire.WatchResponse.decode(bytes);
+          if (created) send({ progressRequest: {} });
+          else if (events.length === 0) resolve(header!.revision);
+          return true;
+        },
+        end: (_code, text) => reject(new Error(text)),
+        lost: () => reject(new Error('the connection was lost')),
+      });
+      send({ createRequest: wire.WatchCreateRequest.create({ key: encodeUtf8(key), startRevision }) });
+      queue.after(TIMEOUT_MS, 'timer', () => reject(new Error('there was no progress')));
+    });
+  }
+
   deleteAll() {
     const fields = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
     return this.#call('KV/DeleteRange', wire.DeleteRangeRequest, wire.DeleteRangeResponse, fields);

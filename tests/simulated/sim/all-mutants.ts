@@ -1,5 +1,6 @@
 /** All mutants, and the seeds that have revealed them. */
 import { readFileSync } from 'node:fs';
+import { ANNOUNCEMENT_MUTANTS } from './announcement-mutants.ts';
 import { AUTOPILOT_MUTANTS } from './autopilot-mutants.ts';
 import { BACKUP_MUTANTS } from './backup-mutants.ts';
 import { CLUSTER_MUTANTS, type ClusterMutant } from './cluster-mutants.ts';
@@ -37,6 +38,7 @@ export const PATCHING_MUTANTS: readonly ClusterMutant[] = [
   ...FAILOVER_MUTANTS,
   ...LINK_MUTANTS,
   ...DEADLINE_MUTANTS,
+  ...ANNOUNCEMENT_MUTANTS,
   ...LATENCY_MUTANTS,
   ...PRIORITY_MUTANTS,
   ...RENEWAL_MUTANTS,

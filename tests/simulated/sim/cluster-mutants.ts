@@ -119,8 +119,8 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
     'a heartbeat commits what the follower may not hold',
     {
       file: 'raft/leader/replication',
-      find: 'const commit = progress.match < committed ? progress.match : committed;',
-      replace: 'const commit = committed;',
+      find: 'progress.match < committed ? progress.match : committed',
+      replace: 'committed',
     },
     {
       file: 'raft/receive/heartbeat',

@@ -46,8 +46,8 @@ export const ETCD_MUTANTS: readonly ClusterMutant[] = [
     patches: [
       {
         file: 'member/peer/etcd/read-message',
-        find: 'echo <= MAX_SAFE ? Number(echo) : 0, echo };',
-        replace: '0, echo };',
+        find: 'message.readRound = Number(message.echo)',
+        replace: 'message.readRound = 0',
       },
     ],
   },

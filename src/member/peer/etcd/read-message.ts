@@ -6,6 +6,7 @@ import {
   type BatchDeadlines,
   type Entry,
   type HeartbeatMessage,
+  type HeartbeatResponseMessage,
   type Message,
   NOBODY,
   type ProposeMessage,
@@ -97,18 +98,42 @@ function askedContext({ entries }: Fields): bigint {
   return contextOf(entries[0]!.data);
 }
 
-function heartbeatResponse({ from, to, term, context }: Fields): Message {
-  const kind = 'heartbeat-response';
-  if (context.length === 0) return { kind, from, to, term, readRound: 0 };
-  const echo = contextOf(context);
-  return { kind, from, to, term, readRound: echo <= MAX_SAFE ? Number(echo) : 0, echo };
-}
-
 type Draft<M> = { -readonly [K in keyof M]: M[K] };
 
 function stamped(message: Draft<AppendMessage | HeartbeatMessage>, { rejectHint }: Fields): Message {
   if (rejectHint !== 0) message.timestamp = rejectHint / MICROSECONDS_PER_MS;
   return message;
+}
+
+function heartbeat(fields: Fields): Message {
+  const { from, to, term, commit, index, context } = fields;
+  const message: Draft<HeartbeatMessage> = { kind: 'heartbeat', from, to, term, commit, readRound: 0 };
+  if (context.length > 0) message.echo = contextOf(context);
+  if (index !== 0) message.announced = index;
+  return stamped(message, fields);
+}
+
+function heartbeatResponse({ from, to, term, logTerm, index, context }: Fields): Message {
+  const message: Draft<HeartbeatResponseMessage> = {
+    kind: 'heartbeat-response',
+    from,
+    to,
+    term,
+    readRound: 0,
+  };
+  if (context.length > 0) {
+    message.echo = contextOf(context);
+    if (message.echo <= MAX_SAFE) message.readRound = Number(message.echo);
+  }
+  if (logTerm !== 0) message.durable = index;
+  return message;
+}
+
+function readIndexResponse(fields: Fields): Message {
+  const { from, to, logTerm, index } = fields;
+  const [kind, context] = ['read-index-response', askedContext(fields)] as const;
+  if (logTerm === 0) return { kind, from, to, context, index, reject: false };
+  return { kind, from, to, context, index, reject: false, tentativeInTerm: logTerm };
 }
 
 function deadlinesOf({ commit, entries }: Fields): BatchDeadlines {
@@ -194,15 +219,8 @@ export function readMessage(
       const kind = type === Type.VOTE_RESP ? 'vote-response' : 'pre-vote-response';
       return { kind, from, to, term, reject, commitIndex: 0, commitTerm: 0 };
     }
-    case Type.HEARTBEAT: {
-      const { commit, context } = fields;
-      if (context.length === 0)
-        return stamped({ kind: 'heartbeat', from, to, term, commit, readRound: 0 }, fields);
-      return stamped(
-        { kind: 'heartbeat', from, to, term, commit, readRound: 0, echo: contextOf(context) },
-        fields,
-      );
-    }
+    case Type.HEARTBEAT:
+      return heartbeat(fields);
     case Type.HEARTBEAT_RESP:
       return heartbeatResponse(fields);
     case Type.SNAP:
@@ -215,7 +233,7 @@ export function readMessage(
       if (logTerm === 0) return { kind: 'read-index', from, to, context: askedContext(fields) };
       return { kind: 'read-index', from, to, context: askedContext(fields), askedInTerm: logTerm };
     case Type.READ_INDEX_RESP:
-      return { kind: 'read-index-response', from, to, context: askedContext(fields), index, reject: false };
+      return readIndexResponse(fields);
     case Type.TRANSFER_LEADER:
       return { kind: 'transfer-leader', from, to, transferee: from };
     default: {

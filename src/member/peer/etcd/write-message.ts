@@ -1,8 +1,8 @@
 /**
  * Encodes Raft messages as etcd does: `Message {1 type, 2 to, 3 from, 4 term, 5 log term, 6 index, 7 entries, 8 commit,
  * 9 snapshot, 10 reject, 11 reject hint, 12 context}`. Like etcd 3.7, this writes fields in order and omits zeros. The
- * decoder accepts the encoding of any version. Timestamps and deadlines take fields that etcd ignores in those messages
- * (docs/decisions/0028-deadlines-of-writes.md).
+ * decoder accepts the encoding of any version. Timestamps, deadlines and announcements take fields that etcd ignores in
+ * those messages (docs/decisions/0028-deadlines-of-writes.md and 0029-one-round-trip.md).
  */
 
 import {
@@ -105,12 +105,15 @@ function writeFields(message: Message, timestamp: number): readonly ProposedEntr
       return NO_ENTRIES;
     case 'heartbeat':
       writeEnvelope(Type.HEARTBEAT, to, from, message.term);
+      writeLogPosition(0, message.announced ?? 0);
       tail.intField(8, message.commit);
       tail.intField(11, toMicroseconds(timestamp));
       writeRound(message);
       return NO_ENTRIES;
     case 'heartbeat-response':
       writeEnvelope(Type.HEARTBEAT_RESP, to, from, message.term);
+      // The term marks a report, whose index may be 0.
+      if (message.durable !== undefined) writeLogPosition(message.term, message.durable);
       writeRound(message);
       return NO_ENTRIES;
     case 'snapshot': {
@@ -135,7 +138,7 @@ function writeFields(message: Message, timestamp: number): readonly ProposedEntr
     case 'read-index-response':
       assert(!message.reject, 'a rejected read is not sent, because etcd would take it for index 0');
       writeEnvelope(Type.READ_INDEX_RESP, to, from, 0);
-      writeLogPosition(0, message.index);
+      writeLogPosition(message.tentativeInTerm ?? 0, message.index);
       return [readEntryOf(message.context)];
     case 'transfer-leader':
       writeEnvelope(Type.TRANSFER_LEADER, to, message.transferee, 0);

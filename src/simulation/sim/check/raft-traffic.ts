@@ -75,7 +75,11 @@ export class RaftTraffic {
         return this.#noteCommit(message.from, message.term, message.commit, voters);
       case 'heartbeat':
         this.noteLeader(message.from, message.term);
+        if (message.announced !== undefined) this.#noteAck(message.from, message.term, message.announced);
         return this.#noteCommit(message.from, message.term, message.commit, voters);
+      case 'heartbeat-response':
+        if (message.durable) this.#noteAck(message.from, message.term, message.durable);
+        return;
       case 'snapshot':
       case 'timeout-now':
         this.noteLeader(message.from, message.term);

@@ -1,9 +1,11 @@
 /** A network's treatment of messages as drawn from the seed, without further disturbance. */
-import type { Prng } from '../../../base/stdx/index.ts';
+import { Prng } from '../../../base/stdx/index.ts';
 
 export interface NetworkOptions {
   /** The mean of an exponential distribution. */
   readonly delayMsMean: number;
+  /** By address: how much longer each message from and to that machine takes. */
+  readonly distancesMs?: readonly number[];
   /** Some messages take much longer. */
   readonly tailChance: number;
   readonly tailMsMax: number;
@@ -38,4 +40,11 @@ export function drawNetwork(prng: Prng): NetworkOptions {
     snapshotStallMsMax: prng.pick([2000, 10_000]),
     reportChance: prng.pick([0, 0.5, 1]),
   };
+}
+
+/** Half of the runs have distant machines. Equal delays would hide a read that overtakes an acknowledgement. */
+export function withDistances(network: NetworkOptions, seed: number): NetworkOptions {
+  const prng = new Prng(seed ^ 0x51ed270b);
+  if (prng.chance(0.5)) return network;
+  return { ...network, distancesMs: Array.from({ length: 7 }, () => prng.pick([0, 4, 8, 12, 30])) };
 }

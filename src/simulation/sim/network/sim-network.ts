@@ -209,14 +209,14 @@ export class SimNetwork {
 
   /** How long `bytes` take on the link, from now on. */
   transitMs(from: number, to: number, bytes: number): number {
-    const { delayMsMean, tailChance, tailMsMax, bytesPerMs } = this.options;
+    const { delayMsMean, tailChance, tailMsMax, bytesPerMs, distancesMs } = this.options;
     const { prng } = this;
     if (this.#transit !== undefined) return this.#transit(from, to, bytes);
     if (this.#isHealthy) return 0.2;
     const usual = -Math.log(1 - prng.float()) * delayMsMean + bytes / bytesPerMs;
     const tail = tailChance > 0 && prng.chance(tailChance) ? prng.float() * tailMsMax : 0;
     const clog = Math.max(0, this.#links[from]![to]!.cloggedUntil - this.queue.now);
-    return usual + tail + clog;
+    return usual + tail + clog + (distancesMs?.[from] ?? 0) + (distancesMs?.[to] ?? 0);
   }
 
   /** Sends a message, sometimes twice. False if it is lost for sure. */

@@ -40,6 +40,9 @@ import type { WatchResponses } from './watch-response.ts';
 
 const PROGRESS_STEP_MS_MAX = 500;
 
+/** Further requests of a stream get the progress that the member has, so a silent leader does not make them pile up. */
+const WAITING_PROGRESS_REQUESTS_MAX = 8;
+
 /** An empty key stands for the first of all keys. */
 const FIRST_KEY = new Uint8Array(1);
 
@@ -70,6 +73,8 @@ export interface WatchStreamParts {
   readonly hasRoomForWatcher?: (bytes: number) => boolean;
   /** The error that ends a stream which needs a disk that hangs, if it should be ended. */
   readonly hungDiskRefusal?: (call: StreamCall) => Refusal | undefined;
+  /** Calls back when the store has what other members may have told the client, who knows of `revision`. By default it does at once. */
+  readonly catchUp?: (revision: number, done: () => void) => void;
 }
 
 export class WatchStream implements WatcherStream, SuspendingStream {
@@ -92,6 +97,8 @@ export class WatchStream implements WatcherStream, SuspendingStream {
   #nextTickAt = 0;
   readonly #progressPeriodMs: number;
   #progressTimer: Timer | undefined;
+  #waitingProgressRequests = 0;
+  #highestStartRevision = 0;
 
   constructor(call: StreamCall, parts: WatchStreamParts) {
     this.#call = call;
@@ -290,7 +297,7 @@ export class WatchStream implements WatcherStream, SuspendingStream {
       const { request, watchId } = decodeWatchRequest(buf, start, end);
       if (request.createRequest !== undefined) this.#create(request.createRequest, watchId);
       else if (request.cancelRequest !== undefined) this.#cancel(watchId);
-      else if (request.progressRequest !== undefined) this.#progress();
+      else if (request.progressRequest !== undefined) this.#requestProgress();
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       this.#end();
@@ -315,6 +322,7 @@ export class WatchStream implements WatcherStream, SuspendingStream {
     if (this.#user !== undefined) this.#parts.auth.listeners.add(this);
     const watcher = new StreamWatcher(this, id, request, this.#parts.auth.changeCount);
     watcher.startRevision = request.startRevision || store.revision;
+    this.#highestStartRevision = Math.max(this.#highestStartRevision, request.startRevision);
     this.#watchers.set(id, watcher);
     watcher.endSpan = this.#call.trace?.child('watch', {
       key,
@@ -374,6 +382,18 @@ export class WatchStream implements WatcherStream, SuspendingStream {
     this.#suspended?.remove(watcher);
     watcher.endSpan?.();
     if (watcher.watcher !== undefined) this.#parts.store.cancel(watcher.watcher);
+  }
+
+  #requestProgress(): void {
+    const { catchUp } = this.#parts;
+    const isMoving = (this.#suspended?.count ?? 0) > 0;
+    if (catchUp === undefined || isMoving || this.#waitingProgressRequests === WAITING_PROGRESS_REQUESTS_MAX)
+      return this.#progress();
+    this.#waitingProgressRequests++;
+    catchUp(this.#highestStartRevision, () => {
+      this.#waitingProgressRequests--;
+      if (!this.#ended) this.#progress();
+    });
   }
 
   /** Responds only if every watcher of the stream is caught up. Otherwise the client must ask again. */

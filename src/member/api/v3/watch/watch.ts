@@ -48,6 +48,12 @@ export function watchService(
     authorizeWatch: (call, key, rangeEnd) => watchRefusal(context, call, key, rangeEnd),
     hasRoomForWatcher: (bytes) => member.storageChecks.memory.hasRoomFor('watchers', bytes),
     hungDiskRefusal: (call) => hungLoadRefusal(context, call, 'watch')?.refusal,
+    catchUp: (revision, done) => {
+      // With three voters, a follower may return a revision one round trip before the other members have it.
+      const isBehind = member.hasUnappliedEntries || revision > store.revision;
+      if (isBehind && member.hasLeader && machine.confState.voters.length === 3) member.readBarrier(done);
+      else done();
+    },
   };
   const handle: MethodHandler = {
     kind: 'stream',
