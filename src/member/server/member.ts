@@ -28,6 +28,7 @@ import type { TransferContinuation } from './leadership.ts';
 import type { LeaseKeeper } from './lease/lease-keeper.ts';
 import { READ_RETRY_MS, requestTimeoutFor } from './limits.ts';
 import type { WriteOrder } from './log/log-writer.ts';
+import { countWrites } from './log/log-writes.ts';
 import type { StorageGuard } from './log/storage-guard.ts';
 import { WithdrawalError } from './maintenance/memory-shortage.ts';
 import type { StateMaintenance } from './maintenance/state-maintenance.ts';
@@ -36,6 +37,7 @@ import type { MemberEvents, MemberObserver, MemberOptions, MemberParts } from '.
 import { MemberWiring } from './member-wiring.ts';
 import { beginsRestored } from './membership/publication.ts';
 import type { Reconfiguration } from './membership/reconfiguration.ts';
+import type { EntryFormat } from './protocol.ts';
 import type { ReadContinuation } from './read-barrier.ts';
 import { isTooLarge } from './request-limit.ts';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.ts';
@@ -64,6 +66,7 @@ export class Member {
   readonly turningAway: TurningAway;
   readonly #node: RaftNode;
   readonly #log: MemoryStorage;
+  readonly #format: EntryFormat;
   readonly #sink: LogSink;
   readonly #events: MemberEvents;
   readonly #parts: MemberWiring;
@@ -81,6 +84,7 @@ export class Member {
     this.#events = given.events;
     this.#node = given.node;
     this.#log = given.log;
+    this.#format = given.protocol.entries;
     this.#sink = given.sink;
     const parts = new MemberWiring(options, given, {
       own: this,
@@ -145,6 +149,14 @@ export class Member {
 
   get commitIndex(): number {
     return this.#node.commitIndex;
+  }
+
+  /** Counts the writes that the log has after `index`, committed or not. */
+  writesAfter(index: number): number {
+    const node = this.#node;
+    const first = Math.max(index + 1, node.firstIndex);
+    const entries = Array.from({ length: node.lastIndex + 1 - first }, (_, i) => node.entryAt(first + i)!);
+    return countWrites(entries, this.#format);
   }
 
   /** True while the member is a learner, which serves almost no requests. */

@@ -224,6 +224,7 @@ export {
   WatchRequest,
   WatchResponse,
 } from './rpc-watch.ts';
+export { SnapshotPiece } from './snapshot-piece.ts';
 export { WIRE_LENGTH } from './tag.ts';
 export { API_VERSION, QUOIN_VERSION } from './version.ts';
 export { endIdleWatchStream } from './watch-end.ts';

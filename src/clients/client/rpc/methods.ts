@@ -100,6 +100,7 @@ import {
   ResignResponse,
   SearchRequest,
   SearchResponse,
+  SnapshotPiece,
   SnapshotRequest,
   SnapshotResponse,
   StatusRequest,
@@ -248,6 +249,7 @@ export const INSPECTION_METHODS = {
 
 export const RANGE_STREAM = waiting('/etcdserverpb.KV/RangeStream', RangeRequest, RangeStreamResponse);
 export const SNAPSHOT = slow('/etcdserverpb.Maintenance/Snapshot', SnapshotRequest, SnapshotResponse);
+export const SNAPSHOT_PIECES = slow(SNAPSHOT.path, SnapshotRequest, SnapshotPiece);
 export const OBSERVE = waiting('/v3electionpb.Election/Observe', LeaderRequest, LeaderResponse);
 export const WATCH = waiting('/etcdserverpb.Watch/Watch', WatchRequest, WatchResponse);
 export const KEEP_ALIVE = waiting(

@@ -25,6 +25,7 @@ import {
   OBSERVE,
   RANGE_STREAM,
   SNAPSHOT,
+  SNAPSHOT_PIECES,
   WATCH,
 } from './methods.ts';
 
@@ -124,6 +125,11 @@ export class Rpcs {
   /** Streams a snapshot of the member's database. */
   snapshot(options?: CallOptions) {
     return this.#serverStream(SNAPSHOT, {}, options);
+  }
+
+  /** @internal Like {@link snapshot}, with the field that Quoin adds. */
+  snapshotPieces(options?: CallOptions) {
+    return this.#serverStream(SNAPSHOT_PIECES, {}, options);
   }
 
   /** Streams the leader of an election: the current one, and then each change. */

@@ -32,6 +32,9 @@ export const SNAPSHOT_VIEW_POLL_MS = 2;
 /** The pause before a snapshot repeats a linearizable read that was turned away. */
 export const SNAPSHOT_ASK_AGAIN_MS = 100;
 
+/** How long the end of a serializable snapshot waits for a sign of a majority. A healthy cluster needs one round trip. */
+export const SNAPSHOT_MAJORITY_WAIT_MS = 1000;
+
 /** The TTL of the lease that a lock or a candidate gets if its caller gives none, as in etcd. */
 export const SESSION_TTL_SECONDS = 60;
 

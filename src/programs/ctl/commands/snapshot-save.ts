@@ -30,6 +30,14 @@ function adviceFor(error: unknown, hasPassword: boolean): string | undefined {
   return `A login needs a majority of the members. If the cluster has lost it, ${EXPORT_ADVICE}`;
 }
 
+function leftOutText(writes: number): string {
+  const [count, them] = writes === 1 ? ['1 write', 'it'] : [`${writes} writes`, 'them'];
+  return (
+    `The snapshot lacks ${count} at the end of this member's log that may have been acknowledged. ` +
+    `If the cluster has lost its majority for good, keep ${them}: stop this member, and save its data with "quoinutl export --newest-log".`
+  );
+}
+
 export const snapshotSave: Command = {
   operands: '<file>',
   example: 'snapshot save backup.db',
@@ -57,7 +65,7 @@ export const snapshotSave: Command = {
     const timeoutMs = call.isGiven('command-timeout') ? call.number('command-timeout') : 0;
     const progress = call.terminal.openProgress();
     const metadata = consistency === 's' ? { [CONSISTENCY_METADATA]: 'serializable' } : undefined;
-    await save(client, path, { timeoutMs, metadata }, progress)
+    const writesLeftOut = await save(client, path, { timeoutMs, metadata }, progress)
       .catch((error: unknown) => {
         const advice = adviceFor(error, call.text('user') !== '');
         if (advice !== undefined) call.terminal.note(advice);
@@ -65,27 +73,29 @@ export const snapshotSave: Command = {
       })
       .finally(() => progress?.clear());
     call.say(`Snapshot saved at ${path}`);
+    if (writesLeftOut > 0) call.terminal.note(leftOutText(writesLeftOut));
   },
 };
 
 /**
  * Uses a temporary name until the file is complete and synced, so that a file at `path` is always a valid
- * snapshot.
+ * snapshot. Resolves with the number of writes that the member reports as left out.
  */
 async function save(
   client: RpcClient,
   path: string,
   options: CallOptions,
   progress?: Progress,
-): Promise<void> {
+): Promise<number> {
   const partial = `${path}.part`;
   try {
-    const bytes = await download(client, partial, options, progress);
+    const { bytes, writesLeftOut } = await download(client, partial, options, progress);
     if (bytes % PAGE_BYTES_MIN !== HASH_BYTES) {
       throw new CommandError(`sha256 checksum not found [bytes: ${bytes}]`, FAILED);
     }
     progress?.show('syncing the file');
     await publishAsync(partial, path);
+    return writesLeftOut;
   } catch (error) {
     await rm(partial, { force: true });
     if (error instanceof CommandError || !('syscall' in (error as Error))) throw error;
@@ -100,22 +110,24 @@ async function download(
   path: string,
   options: CallOptions,
   progress?: Progress,
-): Promise<number> {
+): Promise<{ bytes: number; writesLeftOut: number }> {
   const file = await open(path, 'w', 0o600);
   try {
-    const stream = client.rpc.snapshot(options);
+    const stream = client.rpc.snapshotPieces(options);
     let length = 0;
+    let writesLeftOut = 0;
     progress?.show('waiting for the snapshot');
     for (;;) {
       const { value } = await orFail(stream.next(), FAILED);
       if (value === undefined) break;
       await file.writeFile(value.blob);
       length += value.blob.length;
+      writesLeftOut = value.writesLeftOut;
       const total = length + value.remainingBytes;
       const percent = Math.floor((100 * length) / total);
       progress?.show('saving the snapshot', `${percent}% (${bytesText(length)} of ${bytesText(total)})`);
     }
-    return length;
+    return { bytes: length, writesLeftOut };
   } finally {
     await file.close();
   }

@@ -10,9 +10,9 @@ import type { DataDirLock } from '../../../host/node/fs/data-dir-lock.ts';
 import { NodeDisk } from '../../../host/node/fs/disk.ts';
 import { LmdbFileReader } from '../../../host/node/lmdb/reader.ts';
 import { foreignLogText } from '../../../member/lifecycle/index.ts';
-import type { EntryFormat } from '../../../member/server/index.ts';
+import { countWrites, type EntryFormat } from '../../../member/server/index.ts';
 import { type ConfState, type Entry, EntryKind } from '../../../raft/index.ts';
-import { HeaderEncoder, ReplicatedRequestView, RequestKind } from '../../../rpc/wire/index.ts';
+import { HeaderEncoder, ReplicatedRequestView } from '../../../rpc/wire/index.ts';
 import { changedConfState } from '../../../store/formats/index.ts';
 import { Cluster } from '../../../store/membership/index.ts';
 import { type BackendReader, Store } from '../../../store/mvcc/index.ts';
@@ -45,16 +45,6 @@ import { recordsOf } from './verified-records.ts';
 export type EntryChoice = 'committed' | 'all' | 'none';
 
 type RestoredState = Pick<StoppedMember, 'machine' | 'backend' | 'entriesLeftOut' | 'writesLeftOut'>;
-
-/** An idle cluster logs these too. No client's data depends on them. */
-const BOOKKEEPING: readonly RequestKind[] = [
-  RequestKind.LEASE_CHECKPOINT,
-  RequestKind.ALARM,
-  RequestKind.MEMBER_ATTRIBUTES,
-  RequestKind.CLUSTER_VERSION,
-  RequestKind.STATE_HASH,
-  RequestKind.AUTHENTICATE,
-];
 
 export class StoppedMember {
   readonly machine: StateMachine;
@@ -199,10 +189,8 @@ export async function restoreState(
     );
   }
   const entries = log.entries.filter(({ index }) => index > machine.appliedIndex);
-  const applier = new Applier(
-    machine,
-    entryFormatOf(log.metadata!, () => machine.version.minor, machine.protocol),
-  );
+  const format = entryFormatOf(log.metadata!, () => machine.version.minor, machine.protocol);
+  const applier = new Applier(machine, format);
   let applied = 0;
   for (const entry of entries) {
     const isCommitted =
@@ -213,7 +201,7 @@ export async function restoreState(
   }
   await store.flush((tx) => machine.persist(tx));
   const entriesLeftOut = entries.slice(applied);
-  const writesLeftOut = entriesLeftOut.filter((entry) => applier.isWrite(entry)).length;
+  const writesLeftOut = countWrites(entriesLeftOut, format);
   return { machine, backend, entriesLeftOut, writesLeftOut };
 }
 
@@ -230,11 +218,6 @@ class Applier {
   constructor(machine: StateMachine, format: EntryFormat) {
     this.#machine = machine;
     this.#format = format;
-  }
-
-  isWrite(entry: Entry): boolean {
-    if (entry.kind !== EntryKind.NORMAL || entry.data.length === 0) return false;
-    return this.#format.decodeRequest(entry, this.#request) && !BOOKKEEPING.includes(this.#request.kind);
   }
 
   apply(entry: Entry): void {

@@ -40,6 +40,8 @@ export interface Digest {
 export interface SnapshotStreamListener {
   /** Reports the size that the file will have. */
   onMeasured(fileBytes: number): void;
+  /** Asked before the last message, which waits for the count and carries it. */
+  readonly countWritesLeftOut?: ((report: (writes: number) => void) => void) | undefined;
   /** Called once, after the view is released. */
   onEnd(sentBytes: number, isWhole: boolean): void;
 }
@@ -48,6 +50,7 @@ export interface SnapshotStreamListener {
  * The fields of a SnapshotResponse. The version is omitted, because the files have etcd 3.5's schema, which has none.
  */
 const FIELD_REMAINING_BYTES = 2;
+const FIELD_WRITES_LEFT_OUT = 100;
 const BLOB_TAG = 0x1a;
 
 export class SnapshotStream {
@@ -68,6 +71,7 @@ export class SnapshotStream {
   #sentBytes = 0;
   #isCongested = false;
   #stallTimer: Timer | undefined;
+  #isFinishing = false;
   #ended = false;
 
   /** Takes ownership of the view, unless it throws or is interrupted. */
@@ -110,7 +114,7 @@ export class SnapshotStream {
   }
 
   #work(): void {
-    if (this.#ended || this.#isCongested) return;
+    if (this.#ended || this.#isFinishing || this.#isCongested) return;
     const digest = this.#digest;
     if (digest === undefined) return this.#measure();
     if ((digest.backlogBytes ?? 0) > SNAPSHOT_UNHASHED_BYTES_MAX) return this.#awaitDigest();
@@ -126,7 +130,14 @@ export class SnapshotStream {
       return;
     }
     if ((digest.backlogBytes ?? 0) > 0) return this.#awaitDigest();
-    this.#send({ bytes: digest.digest(), block: undefined });
+    this.#isFinishing = true;
+    if (this.#listener.countWritesLeftOut === undefined) this.#finish(digest, 0);
+    else this.#listener.countWritesLeftOut((writes) => this.#finish(digest, writes));
+  }
+
+  #finish(digest: Digest, writesLeftOut: number): void {
+    if (this.#ended) return;
+    this.#send({ bytes: digest.digest(), block: undefined }, writesLeftOut);
     this.#call.finish(Status.OK, '');
     this.end(true);
   }
@@ -177,10 +188,11 @@ export class SnapshotStream {
     }
   }
 
-  #send(blob: MemoryPiece): void {
+  #send(blob: MemoryPiece, writesLeftOut = 0): void {
     const envelope = this.#envelope;
     envelope.reset();
     envelope.intField(FIELD_REMAINING_BYTES, this.#writer.fileBytes - this.#sentBytes);
+    if (writesLeftOut > 0) envelope.intField(FIELD_WRITES_LEFT_OUT, writesLeftOut);
     envelope.byte(BLOB_TAG);
     envelope.varint(blob.bytes.length);
     const head = { bytes: copyOf(envelope.buf, 0, envelope.len), block: undefined };

@@ -5,7 +5,7 @@ import { FakeCall } from '../../../../../tests/support/fixtures/api/service-fixt
 import type { Timer } from '../../../../base/platform/index.ts';
 import { concatBytes, encodeUtf8 } from '../../../../base/stdx/index.ts';
 import type { MethodHandler } from '../../../../rpc/transport/index.ts';
-import { Reason, SnapshotResponse } from '../../../../rpc/wire/index.ts';
+import { Reason, SnapshotPiece, SnapshotResponse } from '../../../../rpc/wire/index.ts';
 import { BoltFile, bytesSource } from '../../../../store/bolt/index.ts';
 import type { BackendSnapshot } from '../../../../store/mvcc/index.ts';
 import { MemoryBackend } from '../../../../store/storage/index.ts';
@@ -14,6 +14,7 @@ import type { ApiContext } from '../context.ts';
 import {
   SNAPSHOT_ASK_AGAIN_MS,
   SNAPSHOT_BLOB_BYTES,
+  SNAPSHOT_MAJORITY_WAIT_MS,
   SNAPSHOT_STALL_MS,
   SNAPSHOT_STREAMS_MAX,
 } from '../limits.ts';
@@ -134,7 +135,7 @@ test('a client that disconnects releases the view at once', async () => {
   assert.deepEqual([views(), ends(), clock.timers.size], [0, 1, 0]);
 });
 
-/** The service on a machine that has applied up to 5, and a backend with a given commit. */
+/** The service on a machine that has applied up to 5, a log of writes up to 9, and a backend with a given commit. */
 async function service(isRoot: boolean) {
   const backend = new MemoryBackend();
   const clock = new ManualClock();
@@ -154,6 +155,7 @@ async function service(isRoot: boolean) {
       hasLeader: true,
       isLearner: true,
       readBarrier,
+      writesAfter: (index: number) => 9 - index,
       ...more,
     },
     machine: {
@@ -165,8 +167,7 @@ async function service(isRoot: boolean) {
   } as unknown as ApiContext;
   const [[path, method]] = snapshotService(context, { backend, newSha256 }) as [[string, MethodHandler]];
   assert.equal(path, '/etcdserverpb.Maintenance/Snapshot');
-  const begin = (): FakeCall => {
-    const call = new FakeCall();
+  const begin = (call = new FakeCall()): FakeCall => {
     assert.ok(method.kind === 'stream');
     method.handle(call);
     call.onMessage!(new Uint8Array(0), 0, 0);
@@ -210,6 +211,41 @@ test('a read that is turned away is repeated, and the call fails for good at the
   assert.deepEqual([clock.timers.size, maintenance.commitBackend.mock.callCount()], [0, 0]);
 });
 
+/** Begins a serializable snapshot whose file holds the index 6, and sends all of it but the hash. */
+async function serializable() {
+  const { begin, commit, clock, readBarrier } = await service(true);
+  readBarrier.mock.mockImplementation(() => {});
+  await commit(6);
+  const call = begin(Object.assign(new FakeCall(), { metadata: () => 'serializable' }));
+  await commit(8);
+  clock.run();
+  assert.equal(call.status, undefined);
+  const counts = () => call.messages.map((message) => SnapshotPiece.decode(message).writesLeftOut);
+  return { call, clock, counts, endRead: readBarrier.mock.calls[0]!.arguments[0] };
+}
+
+test('without a majority, a serializable snapshot ends with the number of writes after its file', async () => {
+  const { call, clock, counts, endRead } = await serializable();
+  assert.deepEqual([...clock.timers.values()], [SNAPSHOT_MAJORITY_WAIT_MS]);
+  for (const fire of clock.timers.keys()) fire();
+  endRead(Reason.TIMEOUT);
+  assert.deepEqual([call.status, counts().at(-1), counts().filter(Boolean)], ['0', 3, [3]]);
+});
+
+test('with a majority, writes in flight are not reported', async () => {
+  const { call, clock, counts, endRead } = await serializable();
+  endRead(undefined);
+  assert.deepEqual([call.status, counts().filter(Boolean), clock.timers.size], ['0', [], 0]);
+});
+
+test('a caller that leaves before the count gets no further message', async () => {
+  const { call, endRead } = await serializable();
+  const sent = call.messages.length;
+  call.onCancel!();
+  endRead(Reason.TIMEOUT);
+  assert.equal(call.messages.length, sent);
+});
+
 test('a slow commit is waited for, but one that the disk has lost is damage', async () => {
   const { begin, pass, clock, snapshots, fail } = await service(true);
   const call = begin();
@@ -224,7 +260,7 @@ test('a slow commit is waited for, but one that the disk has lost is damage', as
 
 test('a snapshot beyond the limit waits until another one ends', async () => {
   const { begin, pass, commit, maintenance } = await service(true);
-  const calls = Array.from({ length: SNAPSHOT_STREAMS_MAX }, begin);
+  const calls = Array.from({ length: SNAPSHOT_STREAMS_MAX }, () => begin());
   const late = begin();
   assert.deepEqual([late.status, maintenance.commitBackend.mock.callCount()], [undefined, calls.length]);
   calls[0]!.finished = true;

@@ -16,6 +16,7 @@ import {
   SNAPSHOT_VIEW_POLL_MS,
 } from '../limits.ts';
 import { type Digest, SnapshotStream } from './snapshot-stream.ts';
+import { countWritesLeftOut } from './snapshot-tail.ts';
 import { SnapshotTurns } from './snapshot-turns.ts';
 
 export interface SnapshotServiceParts {
@@ -35,6 +36,8 @@ const CATCHING_UP = {
   message:
     'etcdserver: this member is still catching up after a snapshot; use another member, or stop this one and run quoinutl export',
 };
+
+const isSerializable = (call: StreamCall): boolean => call.metadata(CONSISTENCY_METADATA) === 'serializable';
 
 const sizeFields = (bytes: number): Readonly<Record<string, unknown>> => ({
   'total-bytes': bytes,
@@ -60,15 +63,20 @@ function whenCurrent({ member }: ApiContext, call: StreamCall, next: () => void)
 }
 
 function stream(
-  { member: { clock, counters }, log }: ApiContext,
+  { member, log }: ApiContext,
   { newSha256 }: SnapshotServiceParts,
   call: StreamCall,
   view: BackendSnapshot,
   onEnd: () => void,
 ): void {
+  const { clock, counters } = member;
   const began = clock.now();
+  const fileIndex = readStatePoint(view)?.index ?? 0;
   new SnapshotStream(call, view, clock, newSha256, {
     onMeasured: (bytes) => log.log('info', 'sending database snapshot to client', sizeFields(bytes)),
+    countWritesLeftOut: isSerializable(call)
+      ? (report) => countWritesLeftOut(member, fileIndex, report)
+      : undefined,
     onEnd: (sentBytes, isWhole) => {
       const tookMs = clock.now() - began;
       counters.snapshotSeconds.observe(tookMs / 1000);
@@ -134,7 +142,7 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
       identify(context, call, (caller) => {
         const refusal = refusalOf(context, caller, 'root');
         if (refusal !== undefined) return refuse(call, refusal);
-        if (call.metadata(CONSISTENCY_METADATA) === 'serializable') send(call);
+        if (isSerializable(call)) send(call);
         else whenCurrent(context, call, () => send(call));
       });
     };
