@@ -49,6 +49,20 @@ function openLoopRows(disks: string, flushMs: number): Part['rows'] {
   ];
 }
 
+/** The disks take no time here, so that the rows show the round trips. */
+function distance(roundTripMs: number): Part {
+  const [load, key] = [`Three members ${roundTripMs} ms apart`, 'open-loop at 0 ms'];
+  return cloud(
+    `apart-${roundTripMs}-ms`,
+    'equal-syncs',
+    ['--loads=open-loop', '--flush-ms=0', `--round-trip-ms=${roundTripMs}`],
+    [load, 'Put p50 through the leader, ms', `${key}: put, leader p50`],
+    [load, 'Put p50 through a follower, ms', `${key}: put, followers p50`],
+    [load, 'Get p50 through the leader, ms', `${key}: get, leader p50`],
+    [load, 'Get p50 through a follower, ms', `${key}: get, followers p50`],
+  );
+}
+
 export const PARTS: readonly Part[] = [
   steady('busy', 'Busy', [['Writes per second', 'writesPerSecond'], CPU, MEMORY]),
   steady('ordinary', 'Ordinary, three members', [CPU, P99, BETWEEN, MEMORY]),
@@ -95,6 +109,8 @@ export const PARTS: readonly Part[] = [
     ['--loads=open-loop', '--flush-ms=4'],
     ...openLoopRows('Equal syncs', 4),
   ),
+  distance(2),
+  distance(40),
   versus('large-puts', ['--only=MB'], ['Values of 1 MB', 'Puts per second', 'h2load put of 1 MB: perSecond']),
   {
     name: 'lists',

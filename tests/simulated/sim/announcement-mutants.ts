@@ -10,6 +10,11 @@ function mutant(name: string, ...patches: Patch[]): ClusterMutant {
   return { name: `announcements: ${name}`, patches, scenarios: 'announcements' };
 }
 
+/** Random seeds must reveal these, which shows that they reach the announcements. */
+function unscripted(name: string, patch: Patch): ClusterMutant {
+  return { name: `announcements: ${name}`, patches: [patch] };
+}
+
 export const ANNOUNCEMENT_MUTANTS: readonly ClusterMutant[] = [
   mutant('the leader announces entries that it does not have on disk', {
     file: LEADER,
@@ -42,12 +47,12 @@ export const ANNOUNCEMENT_MUTANTS: readonly ClusterMutant[] = [
     find: 'read.index <= committed &&',
     replace: '',
   }),
-  mutant('a read does not wait for the follower that may be ahead', {
+  unscripted('a read does not wait for the follower that may be ahead', {
     file: READS,
     find: 'read.index <= log.committed ||',
     replace: 'true ||',
   }),
-  mutant("a follower's request confirms the commit index, although the other may be ahead", {
+  unscripted("a follower's request confirms the commit index, although the other may be ahead", {
     file: READS,
     find: 'if (isConfirmed && index === raft.log.committed) return confirmRead(raft, from, context, index);',
     replace: 'if (isConfirmed) return confirmRead(raft, from, context, raft.log.committed);',

@@ -103,7 +103,18 @@ export class FailoverNemesis {
     });
     this.#deadlines.follow(host, opened);
     if (this.#priorities.length > 0) this.#countHandovers(opened);
+    if (this.#parts.seed % 3 !== 0) this.#allowAnnouncements(opened);
     if (this.#crashChance > 0) opened.node.wrap({ after: (event) => this.#noteStep(host, event) });
+  }
+
+  /** Faults make a leader stop its announcements. Safety must not depend on that, so this one goes on. */
+  #allowAnnouncements({ node }: MemberProcess): void {
+    node.wrap({
+      after: ({ kind }) => {
+        if (kind !== 'tick' || node.role !== 'leader') return;
+        node.step({ kind: 'allow-announcements', followers: node.status().confState.voters });
+      },
+    });
   }
 
   #countHandovers({ node, member }: MemberProcess): void {
