@@ -106,6 +106,7 @@ step_extended-mixed() {
   need_system
   long mixed --ops 5000 --seed 12
   long chaos --program etcd --quoin-members 2 --partitions --only cut --rounds 3 --seed 3004
+  long chaos --program etcd --quoin-members 2 --round-trips-ms 20,28,36 --only kill,pause --rounds 6 --seed 3005
 }
 
 # etcd clusters with a history.

@@ -30,6 +30,8 @@ export interface LaunchOptions {
   readonly peerTls?: boolean;
   /** Members reach one another through relays, which can be cut. */
   readonly partitions?: boolean;
+  /** See {@link PeerRelays}. */
+  readonly roundTripsMs?: readonly number[];
 }
 
 /** Log lines that a member must never write. An "unhandled http status" is how etcd logs the 503 of a member that is stopping. */
@@ -53,7 +55,7 @@ export class FaultCluster {
     program: Program,
     size: number,
     flags: readonly string[],
-    { quoinMembers, peerTls = false, partitions = false }: LaunchOptions,
+    { quoinMembers, peerTls = false, partitions = false, roundTripsMs = [] }: LaunchOptions,
   ): Promise<FaultCluster> {
     if (peerTls && partitions) throw new Error('relays cannot tell who dials under TLS');
     const tlsFlags = peerTls ? await (await TestAuthority.make('peers')).peerFlags() : [];
@@ -63,7 +65,7 @@ export class FaultCluster {
       tls: { peers: peerTls },
       readyTimeoutMs: READY_TIMEOUT_MS,
     };
-    const relays = partitions ? new PeerRelays() : undefined;
+    const relays = partitions || roundTripsMs.length > 0 ? new PeerRelays(roundTripsMs) : undefined;
     const cluster = new FaultCluster(await ClusterProcess.prepare(program, options), relays);
     for (const member of cluster.members) await relays?.standBefore(member);
     await cluster.processes.start();

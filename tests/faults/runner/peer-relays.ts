@@ -5,7 +5,13 @@
  * Who has dialled is read from `X-PeerURLs`, which comes with all of raft's messages in etcd's protocol. So it takes plain
  * text, and questions without that header (versions, probes, leases) are not cut; `tests/faults/netns` cuts everything.
  */
-import { freePort, type MemberProcess, TcpRelay, type Valves } from '../../support/harness/index.ts';
+import {
+  freePort,
+  type MemberProcess,
+  TcpRelay,
+  type Valves,
+  withLatency,
+} from '../../support/harness/index.ts';
 
 const CALLER = /\r\nx-peerurls: http:\/\/127\.0\.0\.1:(\d+)\r\n/i;
 /** Enough for that header, should it come in two pieces. */
@@ -17,13 +23,22 @@ export class PeerRelays {
   readonly #cuts = new Set<string>();
   /** What has come on ways that are cut, in order. */
   readonly #held: (() => void)[] = [];
+  readonly #roundTripsMs: readonly number[];
+
+  /** The members take turns to get these round trips on the connections that they accept. */
+  constructor(roundTripsMs: readonly number[] = []) {
+    this.#roundTripsMs = roundTripsMs;
+  }
 
   /** Before the member's first start. */
   async standBefore(member: MemberProcess): Promise<void> {
     const port = await freePort();
     member.addFlags(`--listen-peer-urls=http://127.0.0.1:${port}`);
     const { peerPort } = member;
-    this.#relays.push(await TcpRelay.open(port, { port: peerPort, valves: () => this.#valves(peerPort) }));
+    const roundTripMs = this.#roundTripsMs[this.#relays.length % this.#roundTripsMs.length];
+    const valves = (): Valves =>
+      this.#valves(peerPort, roundTripMs ? withLatency(roundTripMs).valves!() : {});
+    this.#relays.push(await TcpRelay.open(port, { port: peerPort, valves }));
   }
 
   /** Cuts one direction, whichever of the two has dialled. */
@@ -40,18 +55,22 @@ export class PeerRelays {
     for (const relay of this.#relays) relay.close();
   }
 
-  #valves(callee: number): Valves {
+  #valves(callee: number, delays: Valves): Valves {
     let caller: string | undefined;
     let seen = '';
     return {
-      toTarget: (chunk) => {
+      toTarget: async (chunk, arrivedAt) => {
         if (caller === undefined) {
           seen = seen.slice(-OVERLAP_CHARS) + chunk.toString('latin1');
           caller = CALLER.exec(seen)?.[1];
         }
-        return this.#whenWhole(`${caller}>${callee}`);
+        await delays.toTarget?.(chunk, arrivedAt);
+        await this.#whenWhole(`${caller}>${callee}`);
       },
-      toClient: () => this.#whenWhole(`${callee}>${caller}`),
+      toClient: async (chunk, arrivedAt) => {
+        await delays.toClient?.(chunk, arrivedAt);
+        await this.#whenWhole(`${callee}>${caller}`);
+      },
     };
   }
 

@@ -29,6 +29,7 @@ export const chaos = preset({
     guests: 0,
     'peer-tls': false,
     partitions: false,
+    'round-trips-ms': '',
     clients: 16,
     'think-ms': 40,
     only: '',
@@ -45,6 +46,7 @@ export const chaos = preset({
         quoinMembers: flags['quoin-members'] || flags.guests,
         peerTls: flags['peer-tls'],
         partitions: flags.partitions,
+        roundTripsMs: flags['round-trips-ms'].split(',').filter(Boolean).map(Number),
       },
     );
     const load = new Load({
