@@ -4,7 +4,7 @@
 EXTENDED=(
   extended-tests extended-interop consumers extended-console firefox extended-package extended-mixed rpcs
   deploy aged netns extended-backup slopes diagnostics extended-chaos mistakes
-  extended-power cost bounds
+  extended-power model cost bounds
 )
 
 # Slow test files that only `.ci/run extended` runs in full. tests/README.md says what the gate has in their place.
@@ -71,6 +71,12 @@ step_extended-power() {
   long power --seed 1 --cuts 4 --rotate auto-tls leases users failed-write offline-defrag truncate-log snapshot-save \
     snapshot-restore standby-promote move-database move-linked-database cluster-writes \
     stall-follower stall-follower-log stall-leader stall-leader-log
+}
+
+# An exhaustive search of the model of reads and early commits. Spin generates a verifier in C.
+step_model() {
+  need_packages spin gcc libc6-dev
+  npm test -- --all tests/simulated/model/
 }
 
 step_mistakes() {

@@ -25,7 +25,7 @@ export function tierOf(path: string): string {
 
 /** Unit tests and simulations neither start one of our programs nor import the package. */
 export const needsBundles = (file: string): boolean =>
-  /^tests\/(?!simulated\/(?:scenarios|sim)\/)/.test(file) && tierOf(file) !== 'quick';
+  /^tests\/(?!simulated\/(?:model|scenarios|sim)\/)/.test(file) && tierOf(file) !== 'quick';
 
 export const needsOwnProcess = (file: string): boolean => ownProcess.some((start) => file.startsWith(start));
 
