@@ -76,6 +76,15 @@ export function broadcastAppend(raft: RaftCore): void {
   }
 }
 
+/** Like {@link broadcastAppend}, but a follower that has committed as much by an announcement is not told again. */
+export function broadcastCommit(raft: RaftCore): void {
+  const { committed } = raft.log;
+  for (const progress of raft.tracker.members) {
+    if (progress.id !== raft.id)
+      maybeSendAppend(raft, progress, Math.min(progress.announced, progress.match) < committed);
+  }
+}
+
 /** Sends the regular heartbeats. Their responses also trigger the resending of lost appends. */
 export function tickHeartbeat(raft: RaftCore): void {
   for (const progress of raft.tracker.members) {

@@ -1,7 +1,7 @@
 import type { RaftCore } from '../core.ts';
 import { announce } from '../leader/announcements.ts';
 import { releaseConfirmedReads, releasePostponedReads } from '../leader/reads.ts';
-import { broadcastAppend, maybeCommit, maybeSendAppend } from '../leader/replication.ts';
+import { broadcastCommit, maybeCommit, maybeSendAppend } from '../leader/replication.ts';
 import type { AppendResponseMessage } from '../message.ts';
 import type { Progress } from '../progress/progress.ts';
 import { sendTimeoutNow } from '../roles/transfer.ts';
@@ -52,7 +52,7 @@ export function acknowledge(raft: RaftCore, from: Progress, index: number): void
   const isSelf = from.id === raft.id;
   if (maybeCommit(raft)) {
     releasePostponedReads(raft);
-    broadcastAppend(raft);
+    broadcastCommit(raft);
     releaseConfirmedReads(raft);
   } else if (!isSelf && from.canBumpCommit(raft.log.committed)) {
     // It was paused when the commit index advanced.
