@@ -56,11 +56,8 @@ export class FollowerPace {
     const follower = term === this.#term ? this.#followers.get(from) : undefined;
     if (follower?.sentAt === undefined || readRound < follower.round) return;
     // A response to a later round shows only that the timed one was lost.
-    if (
-      readRound === follower.round &&
-      follower.samples.push(this.#parts.clock.now() - follower.sentAt) > SAMPLES
-    )
-      follower.samples.shift();
+    if (readRound === follower.round) follower.samples.push(this.#parts.clock.now() - follower.sentAt);
+    if (follower.samples.length > SAMPLES) follower.samples.shift();
     follower.sentAt = undefined;
   }
 
@@ -74,11 +71,7 @@ export class FollowerPace {
     }
     const others = machine.confState.voters.filter((id) => id !== node.id);
     const followers = others.length === 2 ? this.#choose(others, now) : [];
-    if (
-      followers.length === this.#allowed.length &&
-      followers[0] === this.#allowed[0] &&
-      followers[1] === this.#allowed[1]
-    )
+    if (followers.length === this.#allowed.length && followers.every((id) => this.#allowed.includes(id)))
       return;
     this.#allowed = followers;
     node.step({ kind: 'allow-announcements', followers });
