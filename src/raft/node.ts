@@ -16,7 +16,6 @@ import { EntryKind, NOBODY } from './entry.ts';
 import type { RaftEvent, StepResult } from './event.ts';
 import { handle } from './handlers.ts';
 import { assertState } from './invariants.ts';
-import { blockedReadRound } from './leader/reads.ts';
 import type { LogStorage } from './log/storage.ts';
 import type { Message } from './message.ts';
 import { commitAnnounced } from './receive/announcement.ts';
@@ -158,9 +157,9 @@ export class RaftNode {
     return this.#raft.committedInTerm;
   }
 
-  /** The round of the oldest read that a quorum has confirmed, but that waits to learn what a follower has committed; or 0. */
+  /** See {@link ReadQueue.blockedRound}. */
   get blockedReadRound(): number {
-    return blockedReadRound(this.#raft);
+    return this.#raft.reads.blockedRound;
   }
 
   step(event: RaftEvent): StepResult {

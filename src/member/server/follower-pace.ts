@@ -4,17 +4,42 @@
  * and safety does not depend on it.
  */
 import type { Clock } from '../../base/platform/index.ts';
-import type { HeartbeatMessage, HeartbeatResponseMessage, NodeId, RaftNode } from '../../raft/index.ts';
+import {
+  EntryKind,
+  type HeartbeatMessage,
+  type HeartbeatResponseMessage,
+  type NodeId,
+  type ProposedEntry,
+  type ProposeMessage,
+  type RaftNode,
+} from '../../raft/index.ts';
+import { ReplicatedRequestView, RequestKind } from '../../rpc/wire/index.ts';
 import type { StateMachine } from '../../store/state-machine/index.ts';
+import type { EntryFormat } from './protocol.ts';
 
 /** The round trip is the shortest of this many, because a busy member delays some responses. */
 const SAMPLES = 4;
 /** Within a site, round trips differ by this much for no lasting reason. */
 const NOISE_MS = 2;
 
+/**
+ * The requests that a follower may complete early. A member checks permissions and alarms against its own state, so a client's
+ * next request would fail at the others if a change of those took effect there a round trip later.
+ */
+const EARLY_KINDS: ReadonlySet<RequestKind> = new Set([
+  RequestKind.PUT,
+  RequestKind.DELETE_RANGE,
+  RequestKind.TXN,
+  RequestKind.COMPACTION,
+  RequestKind.LEASE_GRANT,
+  RequestKind.LEASE_REVOKE,
+  RequestKind.AUTHENTICATE,
+]);
+
 export interface FollowerPaceParts {
   readonly node: Pick<RaftNode, 'id' | 'role' | 'term' | 'lastIndex' | 'matchOf' | 'step'>;
-  readonly machine: Pick<StateMachine, 'confState'>;
+  readonly machine: Pick<StateMachine, 'confState' | 'appliedIndex' | 'protocol'>;
+  readonly entries: Pick<EntryFormat, 'decodeRequest'>;
   readonly clock: Clock;
 }
 
@@ -39,6 +64,9 @@ export class FollowerPace {
   readonly #followers = new Map<NodeId, Follower>();
   #term = 0;
   #allowed: readonly NodeId[] = [];
+  /** Nothing is announced until this entry is applied. */
+  #pausedUntil = 0;
+  readonly #request = new ReplicatedRequestView();
 
   constructor({ heartbeatMs }: { readonly heartbeatMs: number }, parts: FollowerPaceParts) {
     this.#heartbeatMs = heartbeatMs;
@@ -61,20 +89,45 @@ export class FollowerPace {
     follower.sentAt = undefined;
   }
 
+  /** Raft has just taken a follower's proposal. */
+  noteForwarded({ entries }: ProposeMessage): void {
+    const { node, machine } = this.#parts;
+    const isKnownFormat = machine.protocol.usesEtcdFormat;
+    if (node.role !== 'leader' || (isKnownFormat && entries.every(this.#mayCompleteEarly))) return;
+    this.#noteTerm();
+    this.#pausedUntil = node.lastIndex;
+    this.#allow([]);
+  }
+
+  readonly #mayCompleteEarly = ({ kind, data }: ProposedEntry): boolean => {
+    if (kind !== EntryKind.NORMAL || data.length === 0) return false;
+    // The index selects the format, and the log has left the old one.
+    const entry = { kind, data, index: Number.MAX_SAFE_INTEGER, term: 0 };
+    return this.#parts.entries.decodeRequest(entry, this.#request) && EARLY_KINDS.has(this.#request.kind);
+  };
+
   tick(now: number): void {
     const { node, machine } = this.#parts;
     if (node.role !== 'leader') return;
-    if (node.term !== this.#term) {
-      this.#term = node.term;
-      this.#followers.clear();
-      this.#allowed = [];
-    }
+    this.#noteTerm();
     const others = machine.confState.voters.filter((id) => id !== node.id);
     const followers = others.length === 2 ? this.#choose(others, now) : [];
+    this.#allow(machine.appliedIndex < this.#pausedUntil ? [] : followers);
+  }
+
+  #noteTerm(): void {
+    if (this.#parts.node.term === this.#term) return;
+    this.#term = this.#parts.node.term;
+    this.#followers.clear();
+    this.#allowed = [];
+    this.#pausedUntil = 0;
+  }
+
+  #allow(followers: readonly NodeId[]): void {
     if (followers.length === this.#allowed.length && followers.every((id) => this.#allowed.includes(id)))
       return;
     this.#allowed = followers;
-    node.step({ kind: 'allow-announcements', followers });
+    this.#parts.node.step({ kind: 'allow-announcements', followers });
   }
 
   /** A follower that is much farther away than the other would gain little, because the other's acknowledgement comes soon. */

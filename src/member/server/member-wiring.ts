@@ -131,7 +131,7 @@ export class MemberWiring {
     if (options.waitsForTimeouts !== true) this.failover = new Failover(options, { ...parts, ...this });
     this.turningAway = this.#newTurningAway(options, given);
     this.stalledLeader = this.#newStalledLeader(options, given);
-    this.pace = new FollowerPace(options, given);
+    this.pace = new FollowerPace(options, parts);
     this.ticker = this.#newTicker(options, given, member);
     const all = { ...parts, ...this, ...member, retries: this.failover?.retries };
     this.intake = new PeerIntake({

@@ -65,14 +65,6 @@ function isCovered({ tracker, log }: RaftCore, read: WaitingRead): boolean {
 export function releaseConfirmedReads(raft: RaftCore): void {
   if (!raft.reads.hasWaiting) return;
   const round = raft.tracker.confirmedReadRound();
-  for (const { from, context, index } of raft.reads.takeWhile(
-    (read) => read.round <= round && isCovered(raft, read),
-  ))
+  for (const { from, context, index } of raft.reads.takeConfirmed(round, (read) => isCovered(raft, read)))
     confirmRead(raft, from, context, Math.min(index, raft.log.committed));
-}
-
-/** See {@link RaftNode.blockedReadRound}. A read that a quorum has confirmed still waits only if it is not covered. */
-export function blockedReadRound({ reads, tracker }: RaftCore): number {
-  const round = reads.oldestRound;
-  return round > 0 && round <= tracker.confirmedReadRound() ? round : 0;
 }

@@ -43,6 +43,8 @@ export class ReadQueue {
   round = 0;
   /** Reads wait for a round that has not begun. */
   roundWanted = false;
+  /** The round of the oldest read that a quorum has confirmed, but that waits to learn what a follower has committed; or 0. */
+  blockedRound = 0;
   #lastContext = 0n;
 
   /** For the next update. */
@@ -90,15 +92,13 @@ export class ReadQueue {
     this.round++;
   }
 
-  /** The round of the read that has waited longest, or 0. */
-  get oldestRound(): number {
-    return this.#waiting[0]?.round ?? 0;
-  }
-
-  /** Takes the oldest reads, up to the first that is not confirmed. */
-  takeWhile(isConfirmed: (read: WaitingRead) => boolean): readonly WaitingRead[] {
+  /** A quorum has answered `round`: takes the reads this confirms, up to the first that is not covered. */
+  takeConfirmed(round: number, isCovered: (read: WaitingRead) => boolean): readonly WaitingRead[] {
+    const waiting = this.#waiting;
     let count = 0;
-    while (count < this.#waiting.length && isConfirmed(this.#waiting[count]!)) count++;
+    while (count < waiting.length && waiting[count]!.round <= round && isCovered(waiting[count]!)) count++;
+    const next = waiting[count]?.round ?? 0;
+    this.blockedRound = next <= round ? next : 0;
     return count === 0 ? [] : this.#waiting.splice(0, count);
   }
 
@@ -108,6 +108,7 @@ export class ReadQueue {
     this.#waiting = [];
     this.#postponed = [];
     this.round = 0;
+    this.blockedRound = 0;
     this.roundWanted = false;
     return all;
   }

@@ -78,11 +78,46 @@ scenario("a follower's revision and lease work at every member at once", async (
     await client.compact(await put());
     for (const startsThere of [true, false]) {
       const revision = await put();
-      assert.equal(await client.progress('key', startsThere ? revision : 0), revision);
+      assert.equal(await client.progress('key', startsThere ? revision : 0, revision), revision);
     }
     const { id } = await follower.client.grant(BigInt(1 + address), 60);
     assert.equal(await client.renew(id), 60);
   }
+});
+
+scenario(
+  'a change of permissions through a follower fails no next request at another member',
+  async (cluster) => {
+    const [leader, follower, other] = await apart(cluster);
+    await leader.client.enableAuth();
+    await cluster.sleep(500);
+    for (const { name, client } of [leader, other]) {
+      // The put may be refused, because it has overtaken the change. Its announcement would cover both entries.
+      await Promise.all([follower.client.addRole(name), follower.client.put('key', name).catch(() => {})]);
+      // Even in plain Raft, the other follower may apply it a moment later.
+      await cluster.sleep(5);
+      await client.put('key', name);
+      await cluster.sleep(300);
+      assert.equal(await roundTrips(cluster, () => follower.client.put('key', name)), 1);
+    }
+  },
+);
+
+scenario('short waits for a follower do not keep a lease alive', async (cluster) => {
+  const [leader, follower, other] = await apart(cluster, { otherMs: 25 });
+  await leader.client.put('leased', 'yes', (await leader.client.grant(1n, 3)).id);
+  let blockedEvents = 0;
+  cluster.onEvent = () => {
+    if (leader.process!.node.blockedReadRound > 0) blockedEvents++;
+  };
+  for (const end = cluster.queue.now + 3200; cluster.queue.now < end; await cluster.sleep(5)) {
+    void cluster.sleep(40).then(stall(other));
+    void follower.client.put('key', 'new');
+    void leader.client.get('key');
+    if (cluster.queue.now % 100 < 5) await cluster.sleep(40);
+  }
+  assert.ok(blockedEvents > 1000, `${blockedEvents}`);
+  assert.equal(await leader.client.get('leased'), undefined);
 });
 
 scenario('a read beside the writes of the other follower takes one round trip', async (cluster) => {
@@ -109,12 +144,11 @@ scenario(
   },
 );
 
-scenario('a member without a leader still reports its progress', async (cluster) => {
+scenario('a member that may be behind reports its progress at once', async (cluster) => {
   const [leader, follower, other] = await apart(cluster);
   leader.client.put('key', 'new').catch(() => {});
   await cluster.sleep(ROUND_TRIP_MS / 4);
   for (const each of [follower, other]) each.die('power-failure');
-  await cluster.until(() => !leader.process!.member.hasLeader);
   assert.ok(leader.process!.member.hasUnappliedEntries);
   assert.equal(await roundTrips(cluster, () => leader.client.progress('key', 0)), 0);
 });
@@ -184,7 +218,10 @@ scenario(
     const [leader, , other] = machines;
     const { id } = await leader.client.grant(1n, 3);
     await leader.client.renew(id);
+    await leader.client.renew(id);
+    const lastMoment = cluster.sleep(3000 - 1.5 * ROUND_TRIP_MS);
     const recover = await vanishAfterWrite(machines);
+    await lastMoment;
     const [read, renewal] = [leader.client.get('key'), leader.client.renew(id)];
     assert.ok(
       await isPendingAfter(

@@ -110,8 +110,8 @@ export class Client {
     return revisions;
   }
 
-  /** Opens a watch, asks for its progress once, and resolves with the revision of the response. */
-  progress(key: string, startRevision: number): Promise<number> {
+  /** Opens a watch, asks for its progress once, and resolves with the first revision of at least `least` that it reports. */
+  progress(key: string, startRevision: number, least = 0): Promise<number> {
     const { queue } = this.#host.parts;
     return new Promise((resolve, reject) => {
       const send = (fields: Partial<wire.WatchRequest>): void =>
@@ -122,7 +122,7 @@ export class Client {
         message: (bytes) => {
           const { created, events, header } = wire.WatchResponse.decode(bytes);
           if (created) send({ progressRequest: {} });
-          else if (events.length === 0) resolve(header!.revision);
+          else if (events.length === 0 && header!.revision >= least) resolve(header!.revision);
           return true;
         },
         end: (_code, text) => reject(new Error(text)),
@@ -206,6 +206,10 @@ export class Client {
     const { AuthUserGrantRoleRequest: request, AuthUserGrantRoleResponse: response } = wire;
     await this.#call('Auth/UserGrantRole', request, response, { user: 'root', role: 'root' });
     await this.#call('Auth/AuthEnable', wire.AuthEnableRequest, wire.AuthEnableResponse, {});
+  }
+
+  addRole(name: string) {
+    return this.#call('Auth/RoleAdd', wire.AuthRoleAddRequest, wire.AuthRoleAddResponse, { name });
   }
 
   async logIn(): Promise<string> {

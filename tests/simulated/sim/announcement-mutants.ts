@@ -74,7 +74,17 @@ export const ANNOUNCEMENT_MUTANTS: readonly ClusterMutant[] = [
   }),
   mutant('leases expire while their renewals wait for a follower', {
     file: 'member/server/lease/lease-keeper',
-    find: ' || isBlocked',
-    replace: '',
+    find: 'if (round > 0)',
+    replace: 'if (false)',
+  }),
+  mutant('short waits for a follower slow down the leases', {
+    file: 'member/server/lease/lease-keeper',
+    find: 'endWait(now, this.#options.heartbeatMs)',
+    replace: 'endWait(now, 0)',
+  }),
+  mutant('a change of permissions is announced', {
+    file: 'member/server/follower-pace',
+    find: 'EARLY_KINDS.has(this.#request.kind)',
+    replace: 'true',
   }),
 ];

@@ -69,7 +69,7 @@ const readWithoutQuorum: Mutant = (core) => ({
   after() {
     const { reads, log } = core;
     if (!core.isLeader || !reads.hasWaiting) return;
-    for (const { from, context } of reads.takeWhile(() => true)) {
+    for (const { from, context } of reads.takeConfirmed(Number.POSITIVE_INFINITY, () => true)) {
       const index = log.committed;
       if (from === core.id) reads.states.push({ context, index });
       else core.send({ kind: 'read-index-response', from: core.id, to: from, context, index, reject: false });

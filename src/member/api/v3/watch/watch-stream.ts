@@ -40,8 +40,8 @@ import type { WatchResponses } from './watch-response.ts';
 
 const PROGRESS_STEP_MS_MAX = 500;
 
-/** Further requests of a stream get the progress that the member has, so a silent leader does not make them pile up. */
-const WAITING_PROGRESS_REQUESTS_MAX = 8;
+/** The progress requests of a stream that may wait for the leader at once. A silent one must not make them pile up. */
+const CATCH_UPS_MAX = 8;
 
 /** An empty key stands for the first of all keys. */
 const FIRST_KEY = new Uint8Array(1);
@@ -73,7 +73,7 @@ export interface WatchStreamParts {
   readonly hasRoomForWatcher?: (bytes: number) => boolean;
   /** The error that ends a stream which needs a disk that hangs, if it should be ended. */
   readonly hungDiskRefusal?: (call: StreamCall) => Refusal | undefined;
-  /** Calls back when the store has what other members may have told the client, who knows of `revision`. By default it does at once. */
+  /** Calls back when the store has what other members may have told the client, who knows of `revision`. */
   readonly catchUp?: (revision: number, done: () => void) => void;
 }
 
@@ -97,7 +97,7 @@ export class WatchStream implements WatcherStream, SuspendingStream {
   #nextTickAt = 0;
   readonly #progressPeriodMs: number;
   #progressTimer: Timer | undefined;
-  #waitingProgressRequests = 0;
+  #catchUps = 0;
   #highestStartRevision = 0;
 
   constructor(call: StreamCall, parts: WatchStreamParts) {
@@ -384,15 +384,16 @@ export class WatchStream implements WatcherStream, SuspendingStream {
     if (watcher.watcher !== undefined) this.#parts.store.cancel(watcher.watcher);
   }
 
+  /** Responds at once, and once more if the member then turns out to have been behind. */
   #requestProgress(): void {
-    const { catchUp } = this.#parts;
-    const isMoving = (this.#suspended?.count ?? 0) > 0;
-    if (catchUp === undefined || isMoving || this.#waitingProgressRequests === WAITING_PROGRESS_REQUESTS_MAX)
-      return this.#progress();
-    this.#waitingProgressRequests++;
+    const { catchUp, store } = this.#parts;
+    const { revision } = store;
+    this.#progress();
+    if (catchUp === undefined || this.#catchUps === CATCH_UPS_MAX) return;
+    this.#catchUps++;
     catchUp(this.#highestStartRevision, () => {
-      this.#waitingProgressRequests--;
-      if (!this.#ended) this.#progress();
+      this.#catchUps--;
+      if (!this.#ended && store.revision > revision) this.#progress();
     });
   }
 

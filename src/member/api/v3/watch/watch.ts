@@ -51,7 +51,7 @@ export function watchService(
     catchUp: (revision, done) => {
       // With three voters, a follower may return a revision one round trip before the other members have it.
       const isBehind = member.hasUnappliedEntries || revision > store.revision;
-      if (isBehind && member.hasLeader && machine.confState.voters.length === 3) member.readBarrier(done);
+      if (isBehind && machine.confState.voters.length === 3) member.readBarrier(done);
       else done();
     },
   };
