@@ -407,7 +407,7 @@ export class Member {
     this.turningAway.tick(now);
     leadership.tick(now, this.requestTimeoutMs);
     this.#parts.pace.tick(now);
-    this.leases.tick(this.commitIndex, this.#node.lastIndex);
+    this.leases.tick(this.commitIndex, this.#node.lastIndex, this.#node.blockedReadRound);
     if (this.isReady) this.storageChecks.tick();
     writer.sealWhenIdle();
     if (this.#node.hasUpdate()) this.#process();
@@ -423,7 +423,6 @@ export class Member {
     const isPrimary = this.isLeader && this.machine.appliedTerm === this.term;
     this.leases.update(isPrimary ? this.term : 0, this.leader);
     this.#parts.reads.release(this.machine.appliedIndex);
-    this.leases.noteBlockedRound(this.#node.blockedReadRound);
     this.#parts.batcher.noteProgress();
   }
 

@@ -181,12 +181,18 @@ export class LeaseDeadlines implements LeaseListener {
     assert(this.#isPrimary, 'only the leader renews');
     const lease = this.#lessor.get(id);
     if (lease === undefined) return 'unknown';
-    const now = this.#now();
-    if (lease.deadlineMs <= now) return 'ended';
-    lease.deadlineMs = Math.max(lease.deadlineMs, now + lease.ttl * 1000);
+    if (!this.extend(lease)) return 'ended';
     const isKnown = lease.keptAlive && !lease.checkpointPending;
     if (isKnown) this.renewedCount++;
     return isKnown ? 'renewed' : 'needs-checkpoint';
+  }
+
+  /** Gives a lease its full TTL from now on. Returns false if it has ended. */
+  extend(lease: Lease): boolean {
+    const now = this.#now();
+    if (lease.deadlineMs <= now) return false;
+    lease.deadlineMs = Math.max(lease.deadlineMs, now + lease.ttl * 1000);
+    return true;
   }
 
   /** The checkpoint of a renewal has been proposed. */

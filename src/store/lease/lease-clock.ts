@@ -8,8 +8,6 @@ export class LeaseClock {
   #lastMs: number;
   #time = 0;
   #isHeld = true;
-  /** The time that has passed during the present wait, or undefined without one. */
-  #waitedMs: number | undefined;
 
   /** Readings are never `gapMs` apart while the process runs. The clock starts at 0 and stopped. */
   constructor(nowMs: number, gapMs: number) {
@@ -21,9 +19,7 @@ export class LeaseClock {
   read(nowMs: number): number {
     const passed = nowMs - this.#lastMs;
     this.#lastMs = nowMs;
-    if (this.#isHeld || passed >= this.#gapMs) return this.#time;
-    if (this.#waitedMs === undefined) this.#time += passed;
-    else this.#waitedMs += passed;
+    if (!this.#isHeld && passed < this.#gapMs) this.#time += passed;
     return this.#time;
   }
 
@@ -31,18 +27,5 @@ export class LeaseClock {
   hold(isHeld: boolean, nowMs: number): void {
     this.read(nowMs);
     this.#isHeld = isHeld;
-  }
-
-  /** Stops the clock for a wait whose length is not known yet. */
-  beginWait(nowMs: number): void {
-    this.read(nowMs);
-    this.#waitedMs = 0;
-  }
-
-  /** A wait of less than `ordinaryMs` counts after all, because many of them would slow the clock down. */
-  endWait(nowMs: number, ordinaryMs: number): void {
-    this.read(nowMs);
-    if (this.#waitedMs !== undefined && this.#waitedMs < ordinaryMs) this.#time += this.#waitedMs;
-    this.#waitedMs = undefined;
   }
 }

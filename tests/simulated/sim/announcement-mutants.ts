@@ -74,13 +74,18 @@ export const ANNOUNCEMENT_MUTANTS: readonly ClusterMutant[] = [
   }),
   mutant('leases expire while their renewals wait for a follower', {
     file: 'member/server/lease/lease-keeper',
-    find: 'if (round > 0)',
-    replace: 'if (false)',
+    find: ' || isBlocked',
+    replace: '',
   }),
   mutant('short waits for a follower slow down the leases', {
     file: 'member/server/lease/lease-keeper',
-    find: 'endWait(now, this.#options.heartbeatMs)',
-    replace: 'endWait(now, 0)',
+    find: ' && blockedRound === this.#blockedRound',
+    replace: '',
+  }),
+  mutant('a renewal counts only once it is confirmed', {
+    file: 'member/server/lease/lease-keeper',
+    find: 'query.arrive?.(this);',
+    replace: ';',
   }),
   mutant('a change of permissions is announced', {
     file: 'member/server/follower-pace',

@@ -34,6 +34,8 @@ export interface LeaseQuery {
   readonly isSettled: boolean;
   /** True while the leader is building the response in slices. */
   readonly isUnderWay: boolean;
+  /** The request has reached the leader, which has yet to confirm that it still leads. */
+  arrive?(leader: LeaderLeases): void;
   /** Serves the request on the leader. */
   answer(leader: LeaderLeases): RequestState;
   /** Sends the request to the leader. `failed` is called if no complete response arrives. */
@@ -65,6 +67,14 @@ export class RenewalQuery implements LeaseQuery {
     this.#done = done;
     this.#open = ids.map((_id, at) => at);
     this.#toForward = this.#open;
+  }
+
+  /** A renewal that has come in time must not fail because it waits. An extension that is never acknowledged does no harm. */
+  arrive({ machine, deadlines }: LeaderLeases): void {
+    for (const at of this.#open) {
+      const lease = machine.lessor.get(this.#ids[at]!);
+      if (lease !== undefined) deadlines.extend(lease);
+    }
   }
 
   answer(leader: LeaderLeases): RequestState {
