@@ -1,6 +1,6 @@
 /**
  * The clock by which leases expire, in milliseconds. It stops while no lease could have been renewed: without a known
- * leader, while the leader cannot apply entries, and while the process was paused (a gap between two readings). Leases may
+ * leader, while the leader cannot apply entries or must wait for a silent follower, and while the process was paused (a gap between two readings). Leases may
  * expire late, but never early.
  */
 export class LeaseClock {
