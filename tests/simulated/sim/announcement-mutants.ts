@@ -27,11 +27,15 @@ export const ANNOUNCEMENT_MUTANTS: readonly ClusterMutant[] = [
     { file: LEADER, find: 'raft.tracker.areQuorum(raft.id, to.id)', replace: 'true' },
     { file: 'member/server/follower-pace', find: 'others.length === 2', replace: 'true' },
   ),
-  mutant('the leader announces a change of membership', {
-    file: LEADER,
-    find: 'pendingConfIndex <= log.applied',
-    replace: 'true',
-  }),
+  mutant(
+    'the leader announces a change of membership',
+    { file: LEADER, find: 'pendingConfIndex <= log.applied', replace: 'true' },
+    {
+      file: 'member/server/follower-pace',
+      find: 'data.length === 0) return false;',
+      replace: 'data.length === 0) return true;',
+    },
+  ),
   mutant('a follower commits what it does not have on disk', {
     file: FOLLOWER,
     find: 'Math.min(raft.announced, durableInTerm(raft))',
