@@ -6,12 +6,14 @@ import { holdLeases } from './leases.ts';
 
 export interface Load extends Layout {
   readonly name: string;
-  readonly group: 'plain' | 'events';
+  readonly group: 'plain' | 'events' | 'light';
   readonly warmUpSeconds: number;
   /** The least time that is measured. A longer event extends it. */
   readonly seconds: number;
   /** The clients of a closed loop. Without them the open loop runs. */
   readonly clients?: number;
+  /** The share of the open loop's requests that is sent. Default: all. */
+  readonly share?: number;
   /** Whether requests may fail with any program, because their member ends while they are under way. */
   readonly losesRequests?: boolean;
   /** Runs before the load begins. */
@@ -29,6 +31,7 @@ export const LOADS: readonly Load[] = [
   { ...PLAIN, name: 'open-loop' },
   { ...PLAIN, name: '60-clients', clients: 60 },
   { ...PLAIN, name: '600-clients', clients: 600 },
+  { ...PLAIN, name: 'light', group: 'light', share: 0.1, warmUpSeconds: 3, seconds: 6 },
   { ...EVENT, name: 'compaction', prepare: events.fillStore, play: events.compact },
   {
     ...EVENT,

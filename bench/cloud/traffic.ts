@@ -33,9 +33,11 @@ export class Traffic {
   }
 
   /** Starts puts and linearizable gets at random times, whether or not earlier ones have ended. */
-  startOpenLoop(): void {
-    void this.#pace('put', PUTS_PER_SECOND, (member) => this.#put(member));
-    void this.#pace('get', GETS_PER_SECOND, (member) => this.call(member, RANGE, { key: this.#key() }));
+  startOpenLoop(share = 1): void {
+    void this.#pace('put', share * PUTS_PER_SECOND, (member) => this.#put(member));
+    void this.#pace('get', share * GETS_PER_SECOND, (member) =>
+      this.call(member, RANGE, { key: this.#key() }),
+    );
   }
 
   /** Starts clients that each send a put as soon as the previous one has ended. */

@@ -20,7 +20,7 @@ async function play(folder: string, plan: Plan): Promise<Outcome> {
   const scene = { setting, cluster, traffic };
   const firstTerm = await cluster.term();
   await load.prepare?.(scene);
-  if (load.clients === undefined) traffic.startOpenLoop();
+  if (load.clients === undefined) traffic.startOpenLoop(load.share);
   else traffic.startClosedLoop(load.clients);
   await sleep(load.warmUpSeconds * 1000);
 

@@ -49,13 +49,13 @@ function openLoopRows(disks: string, flushMs: number): Part['rows'] {
   ];
 }
 
-/** The disks take no time here, so that the rows show the round trips. */
+/** The load is light and the disks take no time, so that the rows show the round trips. */
 function distance(roundTripMs: number): Part {
-  const [load, key] = [`Three members ${roundTripMs} ms apart`, 'open-loop at 0 ms'];
+  const [load, key] = [`Three members ${roundTripMs} ms apart`, 'light at 0 ms'];
   return cloud(
     `apart-${roundTripMs}-ms`,
     'equal-syncs',
-    ['--loads=open-loop', '--flush-ms=0', `--round-trip-ms=${roundTripMs}`],
+    ['--loads=light', '--flush-ms=0', `--round-trip-ms=${roundTripMs}`],
     [load, 'Put p50 through the leader, ms', `${key}: put, leader p50`],
     [load, 'Put p50 through a follower, ms', `${key}: put, followers p50`],
     [load, 'Get p50 through the leader, ms', `${key}: get, leader p50`],
