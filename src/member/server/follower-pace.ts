@@ -1,7 +1,7 @@
 /**
  * Chooses the followers to which a leader of three voters announces its durable index (docs/decisions/0029-one-round-trip.md).
  * A read must wait until such a follower responds, or until the other one has the entry. The choice keeps that wait short,
- * and safety does not depend on it.
+ * and safety does not depend on it. Nothing is announced while a change of permissions or alarms waits.
  */
 import type { Clock } from '../../base/platform/index.ts';
 import {
