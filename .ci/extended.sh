@@ -3,7 +3,7 @@
 
 EXTENDED=(
   extended-tests extended-interop consumers extended-console firefox extended-package extended-mixed rpcs
-  deploy aged netns extended-backup slopes diagnostics extended-chaos mistakes
+  deploy aged netns extended-backup slopes diagnostics api-server extended-chaos mistakes
   extended-power model cost bounds
 )
 
@@ -55,6 +55,12 @@ step_diagnostics() {
   need_packages strace
   PATH=$PATH:$(from_conda kubernetes kubelet kubernetes=1.34.3 coredns=1.8.4)
   for file in tests/features/diagnostics/*.test.ts; do npm test -- "$file"; done
+}
+
+# A real Kubernetes API server on a cluster of `init` and `join`.
+step_api-server() {
+  PATH=$PATH:$(from_conda kubernetes kubelet kubernetes=1.34.3 coredns=1.8.4)
+  npm test -- setup/kubernetes.test
 }
 
 # Every RPC, option and error against both servers. `npm run test:long -- interop` alone adds three members and TLS.

@@ -70,7 +70,9 @@ async function pages(): Promise<Record<string, string>> {
   return {
     quoin: pageOf('quoin', 'distributed key-value store that can replace etcd', {
       DESCRIPTION: roffOf(serverHelp()),
-      COMMANDS: ['init', 'join'].map((name) => section([name], output('quoin', name, '--help'))).join('\n'),
+      COMMANDS: ['init', 'join', 'rotate']
+        .map((name) => section([name], output('quoin', name, '--help')))
+        .join('\n'),
       FILES: roffOf(SERVER_FILES),
     }),
     quoinctl: pageOf('quoinctl', 'command-line client for Quoin and etcd', {

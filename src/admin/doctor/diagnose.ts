@@ -20,6 +20,7 @@ import { checkQuorum } from './checks/quorum.ts';
 import { checkReads } from './checks/reads.ts';
 import { checkRecoveries } from './checks/recoveries.ts';
 import { checkRefusals, noteRefusals } from './checks/refusals.ts';
+import { checkRotation } from './checks/rotation.ts';
 import { checkSettings } from './checks/settings.ts';
 import { checkSpace, noteSpace } from './checks/space.ts';
 import { checkStability } from './checks/stability.ts';
@@ -40,6 +41,7 @@ const CHECKS: readonly Check[] = [
   checkLinks,
   checkAutopilot,
   checkRecoveries,
+  checkRotation,
   checkHashes,
   checkBackup,
   checkCertificates,

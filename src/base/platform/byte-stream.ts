@@ -30,10 +30,8 @@ export interface ByteStream {
   readonly failureKind?: FailureKind | undefined;
   /** Where the other side is, for logs: `127.0.0.1:40312`. */
   readonly remoteAddress: string;
-  /**
-   * The common name in the other side's certificate, '' if it has none; undefined if no certificate was asked for.
-   */
-  readonly certifiedName?: string | undefined;
+  /** Undefined unless the other side has shown a certificate by which it logs in. */
+  readonly certificate?: ClientCertificate | undefined;
 }
 
 export interface ByteStreamHandlers {
@@ -42,4 +40,12 @@ export interface ByteStreamHandlers {
   onDrain(): void;
   /** Called when the stream has closed; nothing is called afterwards. `reason`, if known, is for logs. */
   onClose(reason?: string): void;
+}
+
+/** A certificate by which a client logs in. */
+export interface ClientCertificate {
+  /** Its common name, or '' if it has none. */
+  readonly name: string;
+  /** The role that its user must hold. Only those that a cluster file has issued need one. */
+  readonly role?: string;
 }

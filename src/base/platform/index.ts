@@ -7,7 +7,7 @@
  * requests under overload. Start with `clock.ts`, `disk.ts` and `byte-stream.ts`, whose comments state what an
  * implementation must guarantee.
  */
-export type { ByteStream, ByteStreamHandlers } from './byte-stream.ts';
+export type { ByteStream, ByteStreamHandlers, ClientCertificate } from './byte-stream.ts';
 export { type Clock, setAlignedTimer, type Timer } from './clock.ts';
 export type { Disk, DiskErrorCode, DiskFile, DiskFileMode, DiskOperation } from './disk.ts';
 export { DISK_ERROR_CODES, DiskError } from './disk.ts';

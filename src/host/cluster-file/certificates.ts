@@ -1,14 +1,16 @@
 /**
- * The certificates of a cluster's two CAs, and those that they issue. ECDSA signs with a random number, so two copies of
+ * The certificates of a cluster's three CAs, and those that they issue. ECDSA signs with a random number, so two copies of
  * a CA's certificate differ in their signatures. They have the same name and key, so either verifies what the CA issues.
  */
-import { createPublicKey, KeyObject, webcrypto, X509Certificate } from 'node:crypto';
+import { createPublicKey, KeyObject, randomBytes, webcrypto, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { canonicalAddress } from '../../base/stdx/index.ts';
+import { certificateBlocks } from '../node/tls/pem.ts';
 import type { IssuedTls } from '../node/tls/settings.ts';
 import { loadX509Library } from '../node/tls/x509-library.ts';
-import { type Authority, authorityKeyOf, type Secret } from './derived.ts';
+import type { Secrets } from './cluster-file.ts';
+import { type Authority, authorityKeyOf, idOf, secretsOf } from './derived.ts';
 
 export type { IssuedTls };
 
@@ -19,9 +21,9 @@ const ALWAYS = { notBefore: new Date(0), notAfter: new Date('9999-12-31T23:59:59
 
 const LOOPBACK = ['localhost', '127.0.0.1', '::1'];
 
-async function openAuthority(file: Secret, authority: Authority) {
+async function openAuthority(secret: Buffer, authority: Authority) {
   const x509 = await loadX509Library();
-  const { d, ...point } = authorityKeyOf(file, authority);
+  const { d, ...point } = authorityKeyOf(secret, authority);
   const keys = {
     privateKey: await webcrypto.subtle.importKey('jwk', { ...point, d: d! }, ALGORITHM, false, ['sign']),
     publicKey: await webcrypto.subtle.importKey('jwk', point, ALGORITHM, true, ['verify']),
@@ -44,43 +46,52 @@ async function openAuthority(file: Secret, authority: Authority) {
   return { x509, keys, name, keyId: identifier.keyId, pem: `${certificate.toString('pem')}\n` };
 }
 
-/** Resolves with the content of `ca.crt`. */
-export async function authorityPem(file: Secret): Promise<string> {
-  return (await openAuthority(file, 'server')).pem;
+/** Resolves with the certificates of one CA for all secrets of the file. By default that is the content of `ca.crt`. */
+export async function authorityPem(file: Secrets, authority: Authority = 'server'): Promise<string> {
+  const opened = await Promise.all(secretsOf(file).map((secret) => openAuthority(secret, authority)));
+  return opened.map(({ pem }) => pem).join('');
 }
 
-/** True if `pem` is a `ca.crt` of this secret. */
-export function isAuthorityOf(file: Secret, pem: string | Buffer): boolean {
-  const key = createPublicKey({ format: 'jwk', key: { ...authorityKeyOf(file, 'server') } });
+/** True if `pem` has only certificates that this CA of the file's secrets has signed. A CA signs its own. */
+export function isAuthorityOf(file: Secrets, pem: string | Buffer, authority: Authority = 'server'): boolean {
+  const keys = secretsOf(file).map((secret) =>
+    createPublicKey({ format: 'jwk', key: { ...authorityKeyOf(secret, authority) } }),
+  );
   try {
-    return new X509Certificate(pem).publicKey.equals(key);
+    const certificates = certificateBlocks(Buffer.from(pem)).map((block) => new X509Certificate(block));
+    return certificates.length > 0 && certificates.every((each) => keys.some((key) => each.verify(key)));
   } catch {
     return false;
   }
 }
 
-/** Issues a certificate with a new key, for the hosts and for loopback. Only a peer's can also identify a client. */
-export async function issueTls(
-  file: Secret,
-  authority: Authority,
-  hosts: readonly string[],
-): Promise<IssuedTls> {
-  const { x509, ...issuer } = await openAuthority(file, authority);
-  const keys = await webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
-  // A certificate has neither the zone of an address, nor the final dot of a name.
-  const names = [
-    ...new Set([...hosts, ...LOOPBACK].map((host) => canonicalAddress(host.replace(/%.*|\.$/, '')))),
-  ]
+interface Subject {
+  readonly name: string;
+  readonly hosts?: readonly string[];
+  readonly serialNumber?: string;
+}
+
+/** A certificate has neither the zone of an address, nor the final dot of a name. */
+function alternativeNames(hosts: readonly string[]) {
+  return [...new Set(hosts.map((host) => canonicalAddress(host.replace(/%.*|\.$/, ''))))]
     .map((host) =>
       isIP(host) === 0
         ? ({ type: 'dns', value: domainToASCII(host) } as const)
         : ({ type: 'ip', value: host } as const),
     )
     .filter(({ value }) => value !== '');
+}
+
+/** Issues a certificate for a new key. */
+async function issue(secret: Buffer, authority: Authority, { name, hosts, ...serial }: Subject) {
+  const { x509, ...issuer } = await openAuthority(secret, authority);
+  const keys = await webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
   const { serverAuth, clientAuth } = x509.ExtendedKeyUsage;
+  const purposes = { server: [serverAuth], peer: [serverAuth, clientAuth], client: [clientAuth] };
   const certificate = await x509.X509CertificateGenerator.create({
     ...ALWAYS,
-    subject: `CN=Quoin ${authority}`,
+    ...serial,
+    subject: new x509.Name([{ CN: [{ utf8String: name }] }]),
     issuer: issuer.name,
     publicKey: keys.publicKey,
     signingKey: issuer.keys.privateKey,
@@ -88,8 +99,8 @@ export async function issueTls(
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
-      new x509.ExtendedKeyUsageExtension(authority === 'peer' ? [serverAuth, clientAuth] : [serverAuth]),
-      new x509.SubjectAlternativeNameExtension(names),
+      new x509.ExtendedKeyUsageExtension(purposes[authority]),
+      ...(hosts === undefined ? [] : [new x509.SubjectAlternativeNameExtension(alternativeNames(hosts))]),
       // Python's strict verification demands it.
       new x509.AuthorityKeyIdentifierExtension(issuer.keyId),
     ],
@@ -97,6 +108,24 @@ export async function issueTls(
   return {
     cert: `${certificate.toString('pem')}\n`,
     key: KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' }).toString(),
-    authority: issuer.pem,
   };
+}
+
+/** Issues the certificate of a port, for the hosts and for loopback. */
+export async function issueTls(
+  file: Secrets,
+  port: 'server' | 'peer',
+  hosts: readonly string[],
+): Promise<IssuedTls> {
+  const pair = await issue(file.secret, port, { name: `Quoin ${port}`, hosts: [...hosts, ...LOOPBACK] });
+  return { ...pair, authority: await authorityPem(file, port === 'peer' ? 'peer' : 'client') };
+}
+
+/** The start of the serial numbers that a secret gives to users. The first byte keeps them positive, and of one length. */
+export const serialPrefixOf = (secret: Buffer): string => `10${idOf(secret)}`;
+
+/** Issues a user's certificate. During a rotation it is of the new secret. */
+export async function issueLogin({ secret, nextSecret = secret }: Secrets, user: string) {
+  const serial = serialPrefixOf(nextSecret) + randomBytes(7).toString('hex');
+  return { ...(await issue(nextSecret, 'client', { name: user, serialNumber: serial })), serial };
 }

@@ -1,16 +1,24 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { authorityKeyOf } from './derived.ts';
 import {
+  accessFileText,
   authorityPem,
+  backupFileText,
   backupKeysOf,
   clusterFileText,
+  idOf,
   isAuthorityOf,
+  issueLogin,
   issueTls,
   newClusterFile,
   parseClusterFile,
   readClusterFile,
+  readToolFile,
   rootPasswordOf,
 } from './index.ts';
 
@@ -42,6 +50,7 @@ test('the file has its recorded format, however an editor has saved it', () => {
     TEXT,
     `\ufeff${TEXT.replaceAll('\n', ' \r\n\r\n  ')}`,
     Buffer.from(`\ufeff${TEXT}`, 'utf16le'),
+    `--- # production\n${TEXT.replaceAll('\n', '  # a note\n')}...\n`,
     TEXT.replace(SECRET, SECRET.toUpperCase()).replace(',', ', ').trimEnd(),
   ];
   for (const text of saved) assert.deepEqual(parse(text), FILE);
@@ -55,7 +64,7 @@ test('a wrong or damaged file is refused with the cause, and without its secret'
   const cases: [string, RegExp][] = [
     ['', /f is empty/],
     ['name: a\n', /f is not a cluster file/],
-    [TEXT.replace('format: 1', 'format: 2\nmore: x'), /format 2.*Upgrade/],
+    [TEXT.replace('format: 1', 'format: 3\nmore: x'), /format 3.*Upgrade/],
     [TEXT.replace('format: 1', `format: ${SECRET}`), /format is not a number/],
     [TEXT.replace('0a0b', '0b0a'), /the secret is mistyped/],
     [TEXT.replace('aaaa', 'aaab'), /an old backup key is mistyped/],
@@ -79,13 +88,15 @@ test('the derivations give their recorded values', async () => {
     backupKeysOf(FILE).map((key) => key.toString('hex')),
     ['953b0e679249c8d86268e6736723a1fdaac2d3ecaeecd4faba1f49419ae3d914', 'aa'.repeat(32)],
   );
+  assert.equal(idOf(FILE.secret), 'd41e232b');
   const recorded = [
     ['server', '2d3c3503dd02bccbe84dad87a1ab76ac5d2b01d5c69a44c0e9be2e8a303d2328', '2bade479cfd7da11'],
     ['peer', '1d0d2e229059a6592dbf372bd91842277dab5cf89c3af44e4d10f0f45c80a9c6', '1f011ee116bb832a'],
+    ['client', 'b3ac430047e0c3eee4b7c3ec126efb9ed22a5a0d5d9b714e9dea42766c117f3e', '6c6be39f4c30f442'],
   ] as const;
   for (const [authority, scalar, id] of recorded) {
-    assert.equal(Buffer.from(authorityKeyOf(FILE, authority).d!, 'base64url').toString('hex'), scalar);
-    const { subject } = new X509Certificate((await issueTls(FILE, authority, [])).authority);
+    assert.equal(Buffer.from(authorityKeyOf(FILE.secret, authority).d!, 'base64url').toString('hex'), scalar);
+    const { subject } = new X509Certificate(await authorityPem(FILE, authority));
     assert.equal(subject, `CN=Quoin ${authority} CA ${id}`);
   }
 });
@@ -119,4 +130,41 @@ test("any host's ca.crt verifies a server's certificate, but neither a peer's no
     [isAuthorityOf(FILE, pem), isAuthorityOf(other, pem), isAuthorityOf(FILE, 'text')],
     [true, false, false],
   );
+});
+
+test('only a rotation needs format 2, and a directory of the backup may have a "#" in its name', () => {
+  for (const field of ['nextSecret', 'formerSecret']) {
+    const file = { ...FILE, [field]: Buffer.alloc(32, 1) };
+    assert.match(clusterFileText(file), /^format: 2$/m);
+    assert.deepEqual(parse(clusterFileText(file)), file);
+  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'cluster-file-'));
+  const backupUrl = join(folder.path, 'set #2');
+  mkdirSync(backupUrl);
+  for (const comment of ['', ' # a note'])
+    assert.equal(parse(clusterFileText({ ...FILE, backupUrl: backupUrl + comment })).backupUrl, backupUrl);
+});
+
+test('an access file and a backup file have no secret, and are refused if they are cut short', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'cluster-file-'));
+  const path = join(folder.path, 'file');
+  const read = (text: string) => {
+    writeFileSync(path, text);
+    return readToolFile(path);
+  };
+  const rotating = { ...FILE, nextSecret: Buffer.alloc(32, 1) };
+  const { cert, key } = await issueLogin(rotating, 'zoë, CN=root');
+  assert.equal(new X509Certificate(cert).toLegacyObject().subject.CN, 'zoë, CN=root');
+  assert.ok(isAuthorityOf({ secret: rotating.nextSecret }, cert, 'client'));
+  const access = { endpoints: FILE.endpoints, ca: await authorityPem(rotating), cert, key };
+  const backup = { url: FILE.backupUrl, keys: backupKeysOf(rotating) };
+  for (const [text, content] of [
+    [accessFileText(access), { access }],
+    [backupFileText(backup), { backup }],
+  ] as const) {
+    assert.deepEqual(read(text), content);
+    assert.throws(() => readClusterFile(path), /has no secret/);
+    for (let end = 0; end < text.length - 3; end += 7)
+      assert.throws(() => read(text.slice(0, end)), { name: 'ClusterFileError' });
+  }
 });

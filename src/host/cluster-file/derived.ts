@@ -1,32 +1,49 @@
 /** The keys that follow from a cluster's secret. Changing a label or a length would lock every cluster out. */
 import { createECDH, hkdfSync, type webcrypto } from 'node:crypto';
-import type { ClusterFile } from './cluster-file.ts';
+import type { ClusterFile, Secrets } from './cluster-file.ts';
 
-/** The CA of the client port's certificates, or that of the peer port's. */
-export type Authority = 'server' | 'peer';
-
-export type Secret = Pick<ClusterFile, 'secret'>;
+/** The CA of the client port's certificates, that of the peer port's, or that of the users'. */
+export type Authority = 'server' | 'peer' | 'client';
 
 /** The order of the curve P-256. */
 const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 
-function derive({ secret }: Secret, label: string, length: number): Buffer {
+function derive(secret: Buffer, label: string, length: number): Buffer {
   return Buffer.from(hkdfSync('sha256', secret, '', `quoin cluster 1 ${label}`, length));
 }
 
-/** It is hexadecimal, so that no shell or URL needs it quoted. */
-export function rootPasswordOf(file: Secret): string {
-  return derive(file, 'root password', 24).toString('hex');
+/** The secrets that the file trusts. The first is the one that it presents. */
+export function secretsOf({ secret, nextSecret, formerSecret }: Secrets): Buffer[] {
+  return [secret, nextSecret, formerSecret].filter((each) => each !== undefined);
+}
+
+/** Names a secret in reports and serial numbers, and reveals nothing of it. */
+export function idOf(secret: Buffer): string {
+  return derive(secret, 'id', 4).toString('hex');
+}
+
+/** A rotation changes it last. It is hexadecimal, so that no shell or URL needs it quoted. */
+export function rootPasswordOf({ secret, formerSecret = secret }: Secrets): string {
+  return derive(formerSecret, 'root password', 24).toString('hex');
+}
+
+export function backupKeyOf(secret: Buffer): Buffer {
+  return derive(secret, 'backup key', 32);
 }
 
 /** The first key encrypts, and all of them decrypt. */
-export function backupKeysOf(file: Pick<ClusterFile, 'secret' | 'oldBackupKeys'>): Buffer[] {
-  return [derive(file, 'backup key', 32), ...file.oldBackupKeys];
+export function backupKeysOf(file: Secrets & Pick<ClusterFile, 'oldBackupKeys'>): Buffer[] {
+  return [...secretsOf(file).map(backupKeyOf), ...file.oldBackupKeys];
+}
+
+/** True if the file has once had the secret, and keeps only its key of the backup. */
+export function hasDropped({ oldBackupKeys }: ClusterFile, secret: Buffer): boolean {
+  return oldBackupKeys.some((key) => key.equals(backupKeyOf(secret)));
 }
 
 /** The 64 extra bits make the remainder practically uniform (FIPS 186-5, A.2.1). */
-export function authorityKeyOf(file: Secret, authority: Authority): webcrypto.JsonWebKey {
-  const number = BigInt(`0x${derive(file, `${authority} ca`, 40).toString('hex')}`);
+export function authorityKeyOf(secret: Buffer, authority: Authority): webcrypto.JsonWebKey {
+  const number = BigInt(`0x${derive(secret, `${authority} ca`, 40).toString('hex')}`);
   const scalar = Buffer.from(((number % (ORDER - 1n)) + 1n).toString(16).padStart(64, '0'), 'hex');
   const curve = createECDH('prime256v1');
   curve.setPrivateKey(scalar);

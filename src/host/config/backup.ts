@@ -3,7 +3,7 @@
 import { similarNames } from '../../base/flags/suggestions.ts';
 import { parseTime, TimeTextError } from '../../base/platform/index.ts';
 import type { BackupSettings, Target } from '../../member/backup/index.ts';
-import type { ClusterFile } from '../cluster-file/index.ts';
+import type { HeldFile } from '../cluster-file/index.ts';
 import { CredentialsError, useBackupCredentials } from '../node/backup/credentials-file.ts';
 import { type Location, LocationError, parseLocation } from '../node/backup/location.ts';
 import { ConfigError, SettingError } from './config-error.ts';
@@ -17,7 +17,7 @@ export interface ArchiveConfig {
   /** Empty for none. */
   readonly keyFile: string;
   /** Its keys follow those of `keyFile`. Without either, the archive is not encrypted. */
-  readonly clusterFile?: ClusterFile | undefined;
+  readonly clusterFile?: HeldFile | undefined;
 }
 
 export interface RestoreConfig extends ArchiveConfig {
@@ -55,7 +55,7 @@ function withCredentials(environment: Environment, path: string): Environment {
 export function readBackup(
   flags: ResolvedFlags,
   environment: Environment,
-  clusterFile?: ClusterFile,
+  clusterFile?: HeldFile,
 ): BackupConfig {
   const variables = withCredentials(environment, flags.value('backup-credentials') as string);
   const archiveOf = (flag: string, fallback = ''): ArchiveConfig | undefined => {
@@ -73,7 +73,7 @@ export function readBackup(
       return fail(`--${flag} ${error.message}`);
     }
   };
-  const backup = archiveOf('backup-url', clusterFile?.backupUrl);
+  const backup = archiveOf('backup-url', clusterFile?.current.backupUrl);
   if (backup?.keyFile === '' && clusterFile === undefined) refuseLostKey(flags, environment);
   return {
     backup: backup && { ...backup, ...readSettings(flags) },

@@ -1,5 +1,5 @@
 /** The setting `cluster-file`, and the settings that cannot be combined with it. */
-import { type ClusterFile, ClusterFileError, readClusterFile } from '../cluster-file/index.ts';
+import { ClusterFileError, HeldFile, readClusterFile } from '../cluster-file/index.ts';
 import { asksForCertificate, type TlsSettings } from '../node/tls/settings.ts';
 import { ConfigError } from './config-error.ts';
 import type { Endpoints } from './endpoints.ts';
@@ -39,7 +39,7 @@ function refuseLostSetting(flags: ResolvedFlags, environment: Environment): void
 }
 
 /** Undefined if there is none. Throws {@link ConfigError}. */
-export function readClusterSetting(flags: ResolvedFlags, environment: Environment): ClusterFile | undefined {
+export function readClusterSetting(flags: ResolvedFlags, environment: Environment): HeldFile | undefined {
   const path = flags.value(FLAG) as string;
   if (path === '') return void refuseLostSetting(flags, environment);
   if (path === '-') refuse(`--${FLAG} must name a file, because a member reads it at each start`);
@@ -48,7 +48,7 @@ export function readClusterSetting(flags: ResolvedFlags, environment: Environmen
       refuse(`--${flag} and --${FLAG} cannot both be set. Remove ${flag}, because ${instead}`);
   }
   try {
-    return readClusterFile(path);
+    return new HeldFile(path, readClusterFile(path));
   } catch (error) {
     if (!(error instanceof ClusterFileError)) throw error;
     refuse(`--${FLAG}: ${error.message}`);
@@ -84,7 +84,10 @@ export function withIssuedTls(tls: TlsConfig, endpoints: Endpoints): TlsConfig {
   };
   return {
     autoTls,
-    clientTls: autoTls.clients || clientTls.certFile !== '' ? clientTls : { ...clientTls, issuer: 'server' },
+    clientTls:
+      autoTls.clients || clientTls.certFile !== ''
+        ? clientTls
+        : { ...clientTls, issuer: 'server', takesIssuedLogins: !asksForCertificate(clientTls) },
     peerTls: isPeerExplicit ? peerTls : issuedPeer,
   };
 }

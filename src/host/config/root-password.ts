@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { ParsedFlags } from '../../base/flags/go-flags.ts';
 import { fileText, NOT_TEXT, printable } from '../../base/stdx/index.ts';
-import { type ClusterFile, rootPasswordOf } from '../cluster-file/index.ts';
+import type { HeldFile } from '../cluster-file/index.ts';
 import { ConfigError } from './config-error.ts';
 import {
   type ConfigNote,
@@ -105,14 +105,14 @@ export function readRootConfig(
   flags: ResolvedFlags,
   environment: Environment,
   commandLine: CommandLine,
-  clusterFile: ClusterFile | undefined,
+  clusterFile: HeldFile | undefined,
 ): RootConfig & { readonly notes: readonly ConfigNote[] } {
   const notes: ConfigNote[] = [];
-  const rootPassword =
-    readRootPassword(flags, environment, notes) ?? (clusterFile && rootPasswordOf(clusterFile));
-  if (rootPassword === undefined) refuseMissingPassword(flags, environment, commandLine);
+  const rootPassword = readRootPassword(flags, environment, notes);
+  const isMissing = rootPassword === undefined && clusterFile === undefined;
+  if (isMissing) refuseMissingPassword(flags, environment, commandLine);
   const resetRootPasswordAt = flags.value('reset-root-password-at') as number;
-  if (rootPassword === undefined && resetRootPasswordAt !== 0) {
+  if (isMissing && resetRootPasswordAt !== 0) {
     refuse('--reset-root-password-at needs --root-password-file or ETCD_ROOT_PASSWORD');
   }
   return { rootPassword, resetRootPasswordAt, notes };

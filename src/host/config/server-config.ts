@@ -16,7 +16,7 @@ import {
   OLD_PROTOCOL_REMEDY,
   SMALL_COMMIT_INTERVAL_MS,
 } from '../../member/server/index.ts';
-import type { ClusterFile } from '../cluster-file/index.ts';
+import type { ClusterFile, HeldFile } from '../cluster-file/index.ts';
 import type { JwtOptions } from '../node/jwt.ts';
 import { AuthTokenError, parseAuthToken } from './auth-token.ts';
 import { parseAutoCompaction } from './auto-compaction.ts';
@@ -61,7 +61,7 @@ const BCRYPT_COST_DEFAULT = 10;
 export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints, TlsConfig, Logging {
   readonly name: string;
   /** It holds the secret, and must never be shown. */
-  readonly clusterFile: ClusterFile | undefined;
+  readonly clusterFile: HeldFile | undefined;
   readonly dataDir: string;
   /** '' for `<data-dir>/member/wal`. */
   readonly walDir: string;
@@ -111,7 +111,7 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly jwt: JwtOptions | undefined;
   readonly simpleTokenTtlMs: number;
   readonly bcryptCost: number;
-  /** If set, authentication is turned on before clients are served. */
+  /** With this, or with the password of a cluster file, authentication is turned on before clients are served. */
   readonly rootPassword: RootConfig['rootPassword'];
   /** The auth revision at which root gets `rootPassword` although authentication is on. 0 for none. */
   readonly resetRootPasswordAt: number;
@@ -354,7 +354,7 @@ export function readServerConfig(
   if (parsed.help) return { kind: 'help' };
   const [word] = parsed.rest;
   if (word !== undefined) {
-    const [command] = similarNames(word, ['init', 'join', 'gateway', 'grpc-proxy']);
+    const [command] = similarNames(word, ['init', 'join', 'rotate', 'gateway', 'grpc-proxy']);
     const suggestion =
       command === undefined
         ? flagSuggestion(word, ['help', ...KNOWN_FLAGS.keys()])
@@ -370,7 +370,7 @@ export function readServerConfig(
   try {
     const clusterFile = readClusterSetting(flags, environment);
     const common = {
-      ...toConfig(flags, clusterFile),
+      ...toConfig(flags, clusterFile?.current),
       ...readBackup(flags, environment, clusterFile),
       clusterFile,
     };

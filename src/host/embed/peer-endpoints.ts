@@ -34,6 +34,8 @@ export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
   isDowngrading(done: (response: boolean | undefined) => void): void;
   /** The member's report for the inspection service of its peers. */
   readonly report?: Endpoint;
+  /** The users, for a rotation of the cluster's secret. */
+  readonly users?: Endpoint | undefined;
   /** The network gets each request first, because it has its own paths. */
   readonly network: Pick<ServedPeerNetwork, 'serve'>;
 }
@@ -76,7 +78,7 @@ export function peerEndpoints(source: PeerEndpointsSource): HttpHandler {
     versionEndpoint(version, () => source.clusterVersion() || version.replace(/\.\d+$/, '.0')),
     membersEndpoint,
     downgradeEndpoint,
-    ...(source.report === undefined ? [] : [source.report]),
+    ...[source.report, source.users].filter((each) => each !== undefined),
   ]);
   const view: ClusterView = {
     members,

@@ -18,6 +18,7 @@ import {
   RequestKind,
 } from '../../rpc/wire/index.ts';
 import { type AuthStore, type Credentials, ROOT } from '../../store/auth/index.ts';
+import { rootPasswordOf } from '../cluster-file/index.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { systemClock } from '../node/clock.ts';
 import { passwordHasher } from './password-hasher.ts';
@@ -33,7 +34,11 @@ function requestOf<T>(kind: RequestKind, type: MessageType<T>, fields: Partial<T
   return { kind, body: type.toBytes(type.create(fields)) };
 }
 
-async function hasPassword(auth: AuthStore, password: string, hasher: PasswordHasher): Promise<boolean> {
+export async function hasPassword(
+  auth: AuthStore,
+  password: string,
+  hasher: PasswordHasher,
+): Promise<boolean> {
   const root = auth.user(ROOT);
   return root !== undefined && !root.noPassword && hasher.matches(password, root.passwordHash);
 }
@@ -78,7 +83,7 @@ function propose(member: Member, { kind, body }: Request, caller?: Credentials):
 }
 
 /** The request carries the auth revision, and raises it. So it has an effect only once, however long the flag stays. */
-async function resetPassword(
+export async function resetPassword(
   member: Member,
   hashedPassword: string,
   revision: number,
@@ -95,11 +100,12 @@ async function resetPassword(
 
 /** If there is a root password, resolves when authentication is on or the member has stopped. The member must be ready. */
 export async function requireRootPassword(
-  { rootPassword: password, resetRootPasswordAt, bcryptCost, setup }: ServerConfig,
+  { rootPassword, clusterFile, resetRootPasswordAt, bcryptCost, setup }: ServerConfig,
   member: Member,
   log: LogSink,
   closing: Closing,
 ): Promise<void> {
+  const password = rootPassword ?? (clusterFile && rootPasswordOf(clusterFile.current));
   if (password === undefined || closing.hasBegun) return;
   const { machine } = member;
   if (typeof password !== 'string') {

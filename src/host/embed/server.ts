@@ -52,6 +52,7 @@ import { type Monitoring, openMonitoring } from './monitoring.ts';
 import { type OpenMember, openMember } from './open-member.ts';
 import { peerEndpoints } from './peer-endpoints.ts';
 import { requireRootPassword } from './root-user.ts';
+import { finishRotations, usersEndpoint } from './rotation.ts';
 import { closingFields, noteServing, noteStart, noteUnknownCache } from './start-note.ts';
 import { type MemberStorage, type OpenStorage, openOnDisk } from './storage.ts';
 import { bindListeners, listenWithoutMember, SYSTEM, supervisorSettingsOf } from './supervision.ts';
@@ -60,7 +61,13 @@ import { bindListeners, listenWithoutMember, SYSTEM, supervisorSettingsOf } from
 const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
 
 /** Starts serving peers. No leader can be elected without them, so this comes before the member is ready. */
-function servePeers(open: OpenMember, api: Api, listeners: PeerListeners, opening: Opening): void {
+function servePeers(
+  config: ServerConfig,
+  open: OpenMember,
+  api: Api,
+  listeners: PeerListeners,
+  opening: Opening,
+): void {
   const { member, network, context } = open;
   const endpoints = peerEndpoints({
     version: API_VERSION,
@@ -76,6 +83,7 @@ function servePeers(open: OpenMember, api: Api, listeners: PeerListeners, openin
       ),
     judgeAdmin: (token, done) => judgeAdmin(context, token, done),
     report: api.inspection.reportEndpoint,
+    users: config.clusterFile && usersEndpoint(member),
     network,
   });
   listeners.serveHttp(createHttpServer(endpoints, { closesIdle: true }));
@@ -224,6 +232,8 @@ export class Server {
       return end;
     });
     this.actions = this.#supervisor.actions;
+    const file = config.clusterFile;
+    this.#supervisor.report.secrets = file && (() => ({ ...file.ids, rootPassword: file.rootPassword }));
   }
 
   /** The URLs at which clients reach the server, with port 0 replaced by the assigned port. */
@@ -338,7 +348,7 @@ export class Server {
     closing.add(() => {
       this.#context = undefined;
     });
-    servePeers(open, api, peerListeners, opening);
+    servePeers(config, open, api, peerListeners, opening);
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));
     this.#console?.serve(api, fatal, closing);
@@ -347,6 +357,7 @@ export class Server {
     if (closing.hasBegun || member.hasFailed || config.setup !== undefined) return;
     api.inspection.start();
     backup?.start();
+    finishRotations(config, { member, http: listeners.peerClient, log }, closing).catch(fatal);
     open.serve((endOpenCalls) => {
       profiling?.close();
       return clientListeners.close(member.hasFailed ? 0 : member.requestTimeoutMs, endOpenCalls);

@@ -54,7 +54,7 @@ export {
 } from './slow-requests/breakdown.ts';
 export { SlowRequests } from './slow-requests/slow-requests.ts';
 export { authService } from './v3/auth/auth.ts';
-export { judgeAdmin, knownUser } from './v3/auth/credentials.ts';
+export { endCallsOfWithdrawn, judgeAdmin, knownUser } from './v3/auth/credentials.ts';
 export { clusterService } from './v3/cluster.ts';
 export { electionService } from './v3/concurrency/election.ts';
 export { lockService } from './v3/concurrency/lock.ts';

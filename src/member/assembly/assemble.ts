@@ -10,6 +10,7 @@ import { API_VERSION } from '../../rpc/wire/index.ts';
 import { type ReplaceableBackend, WatchableStore } from '../../store/mvcc/index.ts';
 import {
   type ApiContext,
+  endCallsOfWithdrawn,
   endCallsWhenTurningAway,
   OpenEndedCalls,
   Traffic,
@@ -149,6 +150,7 @@ function withServices<B extends ReplaceableBackend, N extends PeerNetwork>(
   const { member, watchable } = parts;
   const { closing, sink, random, newSha256 } = ports;
   endCallsWhenTurningAway(parts.context, openEnded, () => watchable.announceProgress());
+  endCallsOfWithdrawn(parts.context, openEnded);
   return {
     ...parts,
     services: turningAway(

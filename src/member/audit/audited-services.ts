@@ -129,11 +129,11 @@ class CallRecord implements CallObserver {
 
   /** A token that is new to this member is known only once the handler has verified it. */
   #callerOf(subject: Subject): Caller {
-    const { origin, remoteAddress, certifiedName } = this.#call;
+    const { origin, remoteAddress, certificate } = this.#call;
     this.#user ??= this.method.member.userOf(this.#call);
     const user = subject.user ?? this.#user;
     return origin === undefined
-      ? { user, address: remoteAddress, certificateName: certifiedName }
+      ? { user, address: remoteAddress, certificateName: certificate?.name }
       : { user, ...origin };
   }
 }

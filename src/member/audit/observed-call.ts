@@ -127,8 +127,8 @@ export class ObservedCall implements StreamCall {
     return this.#call.source;
   }
 
-  get certifiedName(): StreamCall['certifiedName'] {
-    return this.#call.certifiedName;
+  get certificate(): StreamCall['certificate'] {
+    return this.#call.certificate;
   }
 
   get trace(): StreamCall['trace'] {

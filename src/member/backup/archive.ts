@@ -38,8 +38,6 @@ import { prefetched } from './read/prefetch.ts';
 export class Archive {
   readonly store: ObjectStore;
   readonly newSha256: () => Sha256;
-  /** Present if the archive is encrypted. */
-  readonly linkCipher: LinkCipher | undefined;
   readonly #envelope: Envelope;
   /** The links that were read from manifests, by timeline and base snapshot. They never change. */
   readonly #baseLinks = new Map<string, Map<string, string>>();
@@ -47,8 +45,12 @@ export class Archive {
   constructor(store: ObjectStore, envelope: Envelope, newSha256: () => Sha256) {
     this.store = store;
     this.#envelope = envelope;
-    this.linkCipher = envelope.linkCipher;
     this.newSha256 = newSha256;
+  }
+
+  /** Present if the archive is encrypted. */
+  get linkCipher(): LinkCipher | undefined {
+    return this.#envelope.linkCipher;
   }
 
   /** Resolves with the size of the stored object. `content` is free again then. */

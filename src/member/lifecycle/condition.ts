@@ -33,4 +33,6 @@ export interface Condition {
   readonly recoveries: number;
   /** The memory that the member needs in order to serve again. Undefined unless it has stopped serving for lack of memory. */
   readonly memoryNeededBytes?: number | undefined;
+  /** The step of an unfinished rotation of the secret that the member has taken. Empty if there is none. */
+  readonly rotation?: string;
 }

@@ -43,7 +43,7 @@ export {
 export { BootstrapError } from './start/bootstrap-error.ts';
 export { AbandonedError, CancellableWait } from './start/cancellable-wait.ts';
 export { type FirstStart, firstStart, type Waiting } from './start/first-start.ts';
-export { type OwnReport, parseReport, tokenHash } from './start/member-report.ts';
+export { type HeldSecrets, type OwnReport, parseReport, tokenHash } from './start/member-report.ts';
 export {
   isRunning,
   PeerPoller,

@@ -39,6 +39,7 @@ import { beginsRestored } from './membership/publication.ts';
 import type { Reconfiguration } from './membership/reconfiguration.ts';
 import type { EntryFormat } from './protocol.ts';
 import type { ReadContinuation } from './read-barrier.ts';
+import { renewedWaiter } from './renewed-waiter.ts';
 import { isTooLarge } from './request-limit.ts';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.ts';
 import { holdsNewestState, isSoleVoter } from './sole-voter.ts';
@@ -249,7 +250,7 @@ export class Member {
 
   /**
    * Replicates a request. The waiter gets the response after the request is applied locally, or else an error.
-   * `body[start, end)` is copied before the call returns.
+   * `body[start, end)` is copied before the call returns. It is read again only for a caller with a certificate.
    */
   propose(
     kind: RequestKind,
@@ -264,7 +265,8 @@ export class Member {
     if (isTooLarge(kind, end - start, credentials, this.options.maxRequestBytes)) {
       return waiter.finish(Reason.TOO_LARGE.code, Reason.TOO_LARGE.message);
     }
-    this.#parts.proposals.add(kind, body, start, end, waiter, credentials);
+    const answered = caller?.isRenewed ? renewedWaiter(this, kind, body, start, end, waiter, caller) : waiter;
+    this.#parts.proposals.add(kind, body, start, end, answered, credentials);
     this.#parts.batcher.schedule();
   }
 

@@ -8,7 +8,7 @@ export interface Requester {
   /** When the request arrived, on the member's clock. The request timeout runs from then. */
   readonly arrivedAt?: number | undefined;
   /** The client's timeout. It runs from the request's arrival, or ends at `deadlineAt` if that is earlier. Only a client's call has one. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** The end of that timeout, counted from the request's headers. */
   readonly deadlineAt?: number | undefined;
   /** True if the call names no deadline, and a proxy may hide that its client has left. */

@@ -11,6 +11,6 @@ const words = process.argv.slice(2);
 if (words.length === 1 && words[0] === '--version') printVersion();
 else if (PROXIES.includes(words[0] ?? ''))
   void import('./proxy/run-proxy.ts').then(({ runProxy }) => runProxy(words));
-else if (words[0] === 'init' || words[0] === 'join')
+else if (['init', 'join', 'rotate'].includes(words[0] ?? ''))
   void import('./setup/run-setup.ts').then(({ runSetup }) => runSetup(words));
 else void import('./run-member.ts').then(({ runMember }) => runMember());

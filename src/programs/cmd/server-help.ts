@@ -73,7 +73,7 @@ export function serverHelp(): string {
   const withoutEffect = specs.filter(({ status }) => status === 'accepted');
   const working = specs.filter(({ status }) => status !== 'accepted' && status !== 'legacy');
   return [
-    'Usage: quoin [flags]\n       quoin init --address ADDRESS [flags]\n       quoin join --address ADDRESS --cluster-file FILE [flags]\n       quoin gateway start [flags]\n       quoin grpc-proxy start [flags]',
+    'Usage: quoin [flags]\n       quoin init --address ADDRESS [flags]\n       quoin join --address ADDRESS --cluster-file FILE [flags]\n       quoin rotate trust|present|drop [flags]\n       quoin gateway start [flags]\n       quoin grpc-proxy start [flags]',
     'Without flags, quoin runs one member on localhost:2379. Each flag is shown with its default.\n' +
       'You can also set a flag with an environment variable, such as ETCD_DATA_DIR or QUOIN_DATA_DIR for --data-dir.',
     helpSections(FLAG_GROUPS, working, ({ name }) => name, flagLines),

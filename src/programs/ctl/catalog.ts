@@ -162,6 +162,21 @@ export const CATALOG: readonly Listed[] = [
     'Restores a snapshot file to a new data directory',
     async () => (await import('./commands/snapshot-restore.ts')).snapshotRestore,
   ),
+  listed(
+    'cert issue',
+    'Issues another certificate with which a user logs in',
+    async () => (await import('./commands/cert-issue.ts')).certIssue,
+  ),
+  listed(
+    'cert list',
+    "Lists the users' certificates",
+    async () => (await import('./commands/cert-list.ts')).certList,
+  ),
+  listed(
+    'cert withdraw',
+    'Withdraws a certificate, also on its open connections',
+    async () => (await import('./commands/cert-withdraw.ts')).certWithdraw,
+  ),
   listed('user add', 'Adds a user', async () => (await import('./commands/user-add.ts')).userAdd),
   listed('user delete', 'Deletes a user', async () => (await import('./commands/user-delete.ts')).userDelete),
   listed('user get', "Prints a user's roles", async () => (await import('./commands/user-get.ts')).userGet),

@@ -19,6 +19,8 @@ export interface Command {
   /** A command line that works as it is written, without the program's name. */
   readonly example: string;
   readonly flags?: readonly ToolFlag[];
+  /** Gives a global flag another meaning, before the connection reads it. */
+  reinterpret?(parsed: ParsedCommand): ParsedCommand;
   run(call: Call): Promise<void>;
 }
 

@@ -8,6 +8,7 @@ import { connectRpc, type RpcClient } from '../../host/node/client/rpc-client.ts
 import type { TlsSource } from '../../host/node/tls/reloading-files.ts';
 import { CommandError } from '../tool/command-error.ts';
 import { fileProblem } from '../tool/file-problem.ts';
+import { isEtcdError } from './failures.ts';
 import { checkFormat } from './print/view.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -19,13 +20,18 @@ const PING_INTERVAL_MS_MIN = 10_000;
 /** The setting with the PEM of the cluster file's CA. No flag sets it. */
 export const DERIVED_CA = 'derived-ca';
 
+/** The setting with the certificate and the key of an access file, in PEM. No flag sets it. */
+export const ACCESS_PAIR = 'access-pair';
+/** The setting with root's password from before a rotation of the secret. No flag sets it. */
+export const FORMER_PASSWORD = 'former-password';
+
 /** The setting with the endpoints among a command's words, which add to those that DNS lists. No flag sets it. */
 export const ENDPOINT_WORDS = 'endpoint-words';
 /** The setting by which those replace the ones that DNS lists. The domain still decides about TLS. */
 export const SKIPS_DISCOVERY = 'skips-discovery';
 
-/** True if the command logs in with the password that the cluster file gives. */
-export function usesDerivedPassword({ given }: Pick<ParsedCommand, 'given'>): boolean {
+/** True if the command logs in with the password or the certificate that `--cluster-file` gives. */
+export function usesFileLogin({ given }: Pick<ParsedCommand, 'given'>): boolean {
   return (
     given.has('cluster-file') &&
     !['user', 'password', 'auth-jwt-token', 'cert'].some((flag) => given.has(flag))
@@ -102,7 +108,22 @@ export class Connection {
     checkFormat(this.#settings.get('write-out') as string);
     const options = await clientOptions(this.#settings, this.#given, this.#terminal);
     if (options.tls !== undefined) await checkUsable(options.tls);
-    return options;
+    const former = this.#settings.get(FORMER_PASSWORD) as string | undefined;
+    return former === undefined ? options : withRootLogin(options, former);
+  }
+}
+
+/** Root keeps its former password until the last host has dropped the old secret. The token spares a second login. */
+async function withRootLogin(options: ClientOptions, former: string): Promise<ClientOptions> {
+  const { user, ...anonymous } = options;
+  const client = connectRpc(anonymous);
+  try {
+    return { ...options, token: (await client.rpc.auth.authenticate(user!)).token };
+  } catch (error) {
+    const isRefused = isEtcdError(error) && error.reason === 'AUTH_FAILED';
+    return isRefused ? { ...options, user: { ...user!, password: former } } : options;
+  } finally {
+    client.close();
   }
 }
 
@@ -115,8 +136,8 @@ async function openFiles(tls: Tls): Promise<TlsSource> {
   const files = new ReloadingFiles(settingsToConnect({ caFile, certFile, keyFile, skipVerify }), {
     log: () => {},
   });
-  // The files have been checked, but a CA in memory needs another source.
-  return tls.ca === undefined
+  // The files have been checked, but what is in memory needs another source.
+  return (tls.ca ?? tls.cert) === undefined
     ? files
     : (await import('../../host/node/client/tls-options.ts')).sourceOf(tls)();
 }
@@ -214,6 +235,7 @@ function tlsOptions(settings: Settings, given: ReadonlySet<string>): ClientOptio
   const domain =
     settings.get('insecure-discovery') === false ? (settings.get('discovery-srv') as string) : '';
   const ca = settings.get(DERIVED_CA) as string | undefined;
+  const [cert, key] = (settings.get(ACCESS_PAIR) ?? []) as readonly string[];
   const isAsked =
     ca !== undefined ||
     skipVerify ||
@@ -221,7 +243,12 @@ function tlsOptions(settings: Settings, given: ReadonlySet<string>): ClientOptio
     settings.get('insecure-transport') === false ||
     Object.values(files).some((file) => file !== '');
   if (!isAsked) return undefined;
-  return { ...tlsOf(files, skipVerify), ...(ca && { ca }), ...(domain === '' ? {} : { serverName: domain }) };
+  return {
+    ...tlsOf(files, skipVerify),
+    ...(ca && { ca }),
+    ...(cert && { cert, key }),
+    ...(domain === '' ? {} : { serverName: domain }),
+  };
 }
 
 /** Looks at the files first, so that a wrong path is an error of its own. */

@@ -11,7 +11,7 @@ const COMMAND_GROUPS: readonly HelpGroup[] = [
   ['Leases, locks and elections', 'lease *', 'lock', 'elect'],
   ['Members', 'member *', 'cluster-file', 'move-leader', 'preflight', 'downgrade *'],
   ['Snapshots and maintenance', 'snapshot *', 'compaction', 'defrag', 'make-mirror'],
-  ['Users and roles', 'auth *', 'user *', 'role *'],
+  ['Users and roles', 'auth *', 'user *', 'cert *', 'role *'],
 ];
 
 const COMMON_OPTIONS: HelpGroup = [

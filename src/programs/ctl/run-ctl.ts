@@ -10,7 +10,7 @@ import { goDuration } from '../../base/platform/index.ts';
 import { CommandError } from '../tool/command-error.ts';
 import { CATALOG } from './catalog.ts';
 import { Call, type Command, type Program } from './command.ts';
-import { Connection, usesDerivedPassword } from './connection.ts';
+import { Connection, usesFileLogin } from './connection.ts';
 import { isEtcdError, messageOf } from './failures.ts';
 import { findCommand, type Listed } from './find-command.ts';
 import { connectionWords, GLOBAL_FLAGS, variableOf, withEnvironment } from './global-flags.ts';
@@ -93,6 +93,7 @@ async function runParsed(
     settled = withEnvironment(parsed, terminal.environment, warn, inherited);
     settled = withEndpointWords(path.join(' '), settled, parsed.given);
     settled = withOperandsOnly({ program: program.name, terminal }, path.join(' '), settled);
+    settled = command.reinterpret?.(settled) ?? settled;
     if (settled.given.has('cluster-file'))
       settled = await (await import('./with-cluster-file.ts')).withClusterFile(settled);
     if (settled.values.get('debug') === true) noteSettings(program.name, settled, terminal);
@@ -108,7 +109,7 @@ async function runParsed(
         "Without a leader, add --consistency=s to read one member's local replica, which may be stale.",
       );
     const origin = error instanceof CommandError ? error.cause : error;
-    if (isEtcdError(origin) && origin.reason === 'AUTH_FAILED' && usesDerivedPassword(settled))
+    if (isEtcdError(origin) && origin.reason === 'AUTH_FAILED' && usesFileLogin(settled))
       terminal.note(
         "Root's password is not the one of the cluster file. Add --user=root to be asked for it.",
       );

@@ -13,7 +13,7 @@ export const READING_COMMANDS: ReadonlyMap<string, number> = new Map(
     ],
     [
       ...['completion', 'downgrade validate', 'du', 'export', 'lease timetolive', 'ls'],
-      ...['role get', 'snapshot status', 'user get'],
+      ...['cert list', 'role get', 'snapshot status', 'user get'],
     ],
     ['find', 'get', 'history'],
   ].flatMap((names, operands) => names.map((name) => [name, operands] as const)),

@@ -3,12 +3,11 @@
 import type { Arguments } from '../../base/flags/arguments.ts';
 import type { ToolFlag } from '../../base/flags/pflag.ts';
 import { parseTime, TimeTextError } from '../../base/platform/index.ts';
-import { backupKeysOf } from '../../host/cluster-file/index.ts';
 import { CredentialsError, useBackupCredentials } from '../../host/node/backup/credentials-file.ts';
 import { type Environment, LocationError, parseLocation } from '../../host/node/backup/location.ts';
 import { openArchive } from '../../host/node/backup/open-archive.ts';
 import { type Archive, BackupError, type Target } from '../../member/backup/index.ts';
-import { clusterFileOf } from './cluster-file-flag.ts';
+import { toolFileOf } from './cluster-file-flag.ts';
 import { CommandError } from './command-error.ts';
 import { isDiskFailure } from './file-problem.ts';
 
@@ -66,7 +65,7 @@ export function targetOf(given: Arguments): Target {
 /** Returns the URL of the archive, or an empty string. The cluster file, and then the server's variable, is the default. */
 export function archiveUrlOf(given: Arguments, environment: Environment): string {
   if (given.isGiven('from')) return given.text('from');
-  return clusterFileOf(given, environment)?.backupUrl ?? environment['ETCD_BACKUP_URL'] ?? '';
+  return toolFileOf(given, environment).backup?.url ?? environment['ETCD_BACKUP_URL'] ?? '';
 }
 
 /** Runs `work` with the archive that the flags name. Its expected failures become CommandErrors. */
@@ -76,13 +75,14 @@ export async function withArchive<T>(
   work: (archive: Archive) => Promise<T>,
 ): Promise<T> {
   const url = archiveUrlOf(given, environment);
-  if (url === '')
-    throw new CommandError('--from is required: the directory or s3:// URL of the archive', BAD_ARGUMENTS);
+  const problem = toolFileOf(given, environment).access
+    ? 'an access file does not open the backup. Name a backup file or the cluster file with --cluster-file'
+    : '--from is required: the directory or s3:// URL of the archive';
+  if (url === '') throw new CommandError(problem, BAD_ARGUMENTS);
   const keyFile = given.isGiven('backup-key-file')
     ? given.text('backup-key-file')
     : environment['ETCD_BACKUP_KEY_FILE'];
-  const clusterFile = clusterFileOf(given, environment);
-  const keys = clusterFile && backupKeysOf(clusterFile);
+  const keys = toolFileOf(given, environment).backup?.keys;
   let archive: Archive | undefined;
   let hasWarned = false;
   const onRetry = (message: string): void => {

@@ -7,6 +7,7 @@
  * `rpc-kv.ts`.
  */
 export { Permission, PermissionType, Role, User, UserAddOptions } from './auth.ts';
+export { certificateRole, listedSerials } from './certificate-role.ts';
 export { missesCancelReason, WATCHER_DENIED } from './denied-watchers.ts';
 export type { Empty } from './empty.ts';
 export { type EnumType, Kind, type MessageCodec } from './field.ts';

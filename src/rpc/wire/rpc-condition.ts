@@ -36,6 +36,8 @@ export interface MemberCondition {
   readonly recoveries: number;
   /** The memory that the member needs to serve again. 0 unless it has stopped serving for lack of memory. */
   readonly memoryNeededBytes: number;
+  /** The step of an unfinished rotation of the secret that it has taken: `trust`, `present` or `drop`. Otherwise empty. */
+  readonly rotation: string;
 }
 export const MemberCondition: MessageType<MemberCondition> = new MessageType('quoinpb.MemberCondition', {
   name: string(1),
@@ -53,6 +55,7 @@ export const MemberCondition: MessageType<MemberCondition> = new MessageType('qu
   copyBytes: int64(13, 'copy_bytes'),
   recoveries: int64(14),
   memoryNeededBytes: int64(15, 'memory_needed_bytes'),
+  rotation: string(16),
 });
 
 /** Another process with which a member must not work. */
@@ -75,7 +78,8 @@ export function asCondition(value: unknown): MemberCondition | undefined {
       if (typeof zero === 'number') return Number.isSafeInteger(field);
       return Array.isArray(zero) ? Array.isArray(field) : typeof field === typeof zero;
     });
-  const condition = value as MemberCondition;
+  // Release 0.10 reports no rotation.
+  const condition = { rotation: '', ...(value as object) } as MemberCondition;
   if (!isLike(MemberCondition.create({}), condition)) return undefined;
   const isValid =
     condition.wanted.every((each) => typeof each === 'string') &&

@@ -47,6 +47,8 @@ export interface Role {
 export interface Credentials {
   readonly user: string;
   readonly revision: number;
+  /** True if `revision` follows that of the store for as long as the caller's certificate counts. */
+  readonly isRenewed?: boolean;
 }
 
 /** Why a change or an access is rejected. The API provides the error texts. */

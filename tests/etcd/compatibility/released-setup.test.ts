@@ -21,7 +21,9 @@ const PATIENT = { QUOINCTL_DIAL_TIMEOUT: '30s', QUOINCTL_COMMAND_TIMEOUT: '30s' 
 
 const skip = skipWithoutNamespaces('--net');
 
-test('0.10-init-and-join starts with its certificates, passwords, keys and backup', { skip }, async (t) => {
+test('0.10-init-and-join starts with its certificates, passwords, keys and backup, and rotates', {
+  skip,
+}, async (t) => {
   const root = unpackReleased('0.10-init-and-join');
   for (const name of globSync('m*/**/{quoin.yml,cluster.quoin,backup.json}', { cwd: root })) {
     const path = join(root, name);
@@ -56,4 +58,19 @@ test('0.10-init-and-join starts with its certificates, passwords, keys and backu
     async () => assert.match(await output('quoinutl', 'backup', 'verify', file), /intact.*to revision 12 /s),
     patiently,
   );
+
+  writeFileSync(`${root}/new.quoin`, await output('quoinctl', file, 'cluster-file', '--new-secret'));
+  const rotate = (...words: string[]) =>
+    Promise.all(
+      ['m1', 'm2', 'm3'].map((name) => output('quoin', 'rotate', `--config-dir=${root}/${name}`, ...words)),
+    );
+  await rotate('trust', `--cluster-file=${root}/new.quoin`);
+  assert.doesNotMatch(await output('quoinctl', file, 'cert', 'issue', 'app', `${root}/app`), /warning|Error/);
+  await rotate('present', '--yes');
+  assert.match((await rotate('drop')).join(), /The rotation is finished/);
+  assert.equal(
+    await output('quoinctl', `--cluster-file=${root}/app/access.quoin`, 'get', '/app/9'),
+    '/app/9\nv9\n',
+  );
+  assert.match(await output('quoinutl', 'backup', 'verify', `--cluster-file=${root}/new.quoin`), /intact/);
 });

@@ -12,6 +12,7 @@ import {
   REPOSITORY_ROOT,
   runCommand,
   tempDir,
+  WAIT_TIMEOUT_MS,
 } from '../../support/harness/index.ts';
 
 const FAST = 'heartbeat-interval: 50\nelection-timeout: 500\nbcrypt-cost: 4\n';
@@ -88,9 +89,15 @@ export class SetupHost {
     return this;
   }
 
-  async kill(): Promise<void> {
+  rotate(step: string, ...more: string[]) {
+    return run('quoin', ['rotate', step, `--config-dir=${this.folder}/etc`, ...more], {
+      timeoutMs: WAIT_TIMEOUT_MS,
+    });
+  }
+
+  async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     if (this.process?.exitCode !== null || this.process.signalCode !== null) return;
-    this.process.kill('SIGKILL');
+    this.process.kill(signal);
     await once(this.process, 'exit');
   }
 
@@ -119,4 +126,19 @@ export class SetupHost {
   logs(pattern: RegExp): Promise<void> {
     return eventually(() => assert.match(this.log, pattern));
   }
+}
+
+/** Takes a step of a rotation on each host in turn. Resolves with the output of the last. */
+export async function rotateAll(
+  hosts: readonly SetupHost[],
+  step: string,
+  ...more: string[]
+): Promise<string> {
+  let text = '';
+  for (const host of hosts) {
+    const { code, stdout, stderr } = await host.rotate(step, ...more);
+    assert.equal(code, 0, stdout + stderr);
+    text = stdout;
+  }
+  return text;
 }

@@ -176,8 +176,9 @@ class World {
     await propose(RequestKind.AUTH_ENABLE, wire.AuthEnableRequest, {});
   }
 
-  call(path: string, body: Uint8Array, token?: string, certifiedName?: string): FakeCall {
-    const call = Object.assign(new FakeCall(token === undefined ? {} : { token }), { certifiedName });
+  call(path: string, body: Uint8Array, token?: string, name?: string): FakeCall {
+    const certificate = name === undefined ? undefined : { name };
+    const call = Object.assign(new FakeCall(token === undefined ? {} : { token }), { certificate });
     this.#services.get(path)!.handle(call, body, 0, body.length);
     return call;
   }

@@ -118,6 +118,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '保留的数据目录占用了磁盘空间',
     '请用 quoinutl copies list 查看。来自集群其他世代（例如恢复之前）的保留数据目录可能是某些写入的唯一记录；确定不再需要后，再用 quoinutl copies delete 删除。',
   ],
+  'rotation-unfinished': [
+    '密钥轮换尚未完成',
+    '旧密钥仍可访问集群。请在每台主机上依次运行 quoin rotate 的 trust、present 和 drop 三个步骤。',
+  ],
   'member-unstarted': ['已添加但从未启动', '请用添加时给出的参数启动它，或将它移除：'],
   'member-lags': ['落后于领导者', '它返回的数据可能已过时。请检查它的磁盘、CPU 和网络。'],
   'read-fails': ['正在运行，但无法完成线性一致读', `它的客户端请求会失败。${READS}`],

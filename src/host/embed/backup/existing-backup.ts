@@ -1,7 +1,6 @@
 /** An archive that holds a timeline shows that members without data are not those of a new cluster. */
 import type { Archive } from '../../../member/backup/index.ts';
 import type { Closing } from '../../../member/lifecycle/index.ts';
-import { backupKeysOf } from '../../cluster-file/index.ts';
 import type { ArchiveConfig } from '../../config/backup.ts';
 import { openArchive } from '../../node/backup/open-archive.ts';
 import type { RetryOptions } from '../../node/backup/s3-retries.ts';
@@ -11,7 +10,7 @@ export function openConfigured(
   { location, keyFile, clusterFile }: ArchiveConfig,
   options: RetryOptions = {},
 ): Promise<Archive> {
-  return openArchive(location, keyFile, { ...options, keys: clusterFile && backupKeysOf(clusterFile) });
+  return openArchive(location, keyFile, { ...options, keys: () => clusterFile?.backupKeys });
 }
 
 /** Resolves with the reason to create no cluster, or with undefined if the archive is empty. */

@@ -62,7 +62,7 @@ export async function verifyInProcess(
   // A verifier that is killed leaves its decrypted files behind.
   const results = await run(
     args,
-    clusterFile && clusterFileText(clusterFile),
+    clusterFile && clusterFileText(clusterFile.current),
     folder,
     memory,
     signal,

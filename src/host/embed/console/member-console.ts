@@ -23,6 +23,7 @@ import { memberSource } from './member-source.ts';
 const WITHOUT_CLIENT_CERTIFICATES = {
   trustedCaFile: '',
   clientCertAuth: false,
+  takesIssuedLogins: false,
   crlFile: '',
   allowedNames: [],
   allowedHostnames: [],

@@ -71,7 +71,7 @@ export interface ListenerOptions extends Pick<ServerOptions, 'keepalive' | 'maxC
 export interface Serving {
   readonly options: Omit<
     ServerOptions,
-    | 'certifiedName'
+    | 'certificate'
     | 'heldSince'
     | 'onDistrusted'
     | 'onHttpCall'
@@ -356,7 +356,7 @@ export class HeldListeners {
       },
       heldSince: () => heldSince(socket),
       onHeld: input && (() => input.note()),
-      certifiedName: stream.certifiedName,
+      certificate: stream.certificate,
       onHttpCall: servesHttp ? this.#serving.onHttpCall : undefined,
       clock: serverClock,
       flushQueue: this.#flushQueue,

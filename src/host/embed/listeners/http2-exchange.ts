@@ -57,7 +57,7 @@ class Http2Exchange implements HttpRequest {
   }
 
   get certificateName(): string {
-    return this.#call.certifiedName ?? '';
+    return this.#call.certificate?.name ?? '';
   }
 
   header(name: string): string | undefined {

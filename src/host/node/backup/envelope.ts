@@ -59,20 +59,41 @@ async function decrypt(key: Buffer, header: Buffer, name: string, input: Uint8Ar
   );
 }
 
+function prepare(keys: readonly Buffer[]) {
+  return {
+    keys: keys.map((key) => ({ key, id: idOf(key) })),
+    linkCipher: keys.length === 0 ? undefined : new NodeLinkCipher(keys),
+  };
+}
+
 export class NodeEnvelope implements Envelope {
-  readonly linkCipher: NodeLinkCipher | undefined;
-  readonly #keys: readonly { readonly key: Buffer; readonly id: Buffer }[];
+  readonly #ownKeys: readonly Buffer[];
+  readonly #furtherKeys: () => readonly Buffer[] | undefined;
+  #prepared: ReturnType<typeof prepare>;
+  #preparedFor: readonly Buffer[] | undefined;
   /** Once one object has been opened, another that does not fit is damaged, or was written with an older key. */
   #hasOpened = false;
 
-  /** Without keys, objects are not encrypted. */
-  constructor(keys: readonly Buffer[]) {
-    this.#keys = keys.map((key) => ({ key, id: idOf(key) }));
-    this.linkCipher = keys.length === 0 ? undefined : new NodeLinkCipher(keys);
+  /** Without keys, objects are not encrypted. `furtherKeys` returns another array when those keys have changed. */
+  constructor(keys: readonly Buffer[], furtherKeys = (): readonly Buffer[] | undefined => undefined) {
+    this.#ownKeys = keys;
+    this.#furtherKeys = furtherKeys;
+    this.#prepared = prepare(keys);
+  }
+
+  #current(): ReturnType<typeof prepare> {
+    const further = this.#furtherKeys();
+    if (further !== this.#preparedFor) this.#prepared = prepare([...this.#ownKeys, ...(further ?? [])]);
+    this.#preparedFor = further;
+    return this.#prepared;
+  }
+
+  get linkCipher(): NodeLinkCipher | undefined {
+    return this.#current().linkCipher;
   }
 
   async seal(name: string, content: Uint8Array, allocate = allocateBytes): Promise<Uint8Array> {
-    const [first] = this.#keys;
+    const [first] = this.#current().keys;
     const out = allocate(HEADER_BYTES + gzipBytesMax(content.length) + TAG_BYTES);
     if (first === undefined) return await gzipInto(out, content);
     const header = Buffer.concat([MAGIC, first.id, randomBytes(HEADER_BYTES - ID_END)]);
@@ -107,7 +128,8 @@ export class NodeEnvelope implements Envelope {
       this.#hasOpened
         ? new ArchiveDamageError(name, ofObject)
         : new BackupError(ofArchive, { cause: 'key', detail: '' });
-    if (this.#keys.length === 0) {
+    const { keys } = this.#current();
+    if (keys.length === 0) {
       if (!startsWith(MAGIC)) return stored;
       throw mismatch(
         'the archive is encrypted: give its key with --backup-key-file or --cluster-file',
@@ -122,7 +144,7 @@ export class NodeEnvelope implements Envelope {
     }
     if (!startsWith(MAGIC) || stored.length < HEADER_BYTES)
       throw new ArchiveDamageError(name, 'is damaged: it has no header');
-    const found = this.#keys.find(({ id }) => id.equals(stored.subarray(MAGIC.length, ID_END)));
+    const found = keys.find(({ id }) => id.equals(stored.subarray(MAGIC.length, ID_END)));
     if (found === undefined) {
       throw mismatch(
         'wrong key: the archive was encrypted with a key that is not in --backup-key-file or the cluster file',

@@ -6,6 +6,8 @@ import { readKeyFile } from './key-file.ts';
 import type { Location } from './location.ts';
 import type { RetryOptions } from './s3-retries.ts';
 
+type Keys = readonly Buffer[] | undefined;
+
 /**
  * Makes no request yet. The keys are those of `keyFile`, unless that is empty, and then `keys`. The first encrypts, and
  * without any the archive is not encrypted. Rejects with a BackupError.
@@ -13,9 +15,12 @@ import type { RetryOptions } from './s3-retries.ts';
 export async function openArchive(
   location: Location,
   keyFile: string,
-  { keys = [], ...options }: RetryOptions & { readonly keys?: readonly Buffer[] | undefined } = {},
+  { keys, ...options }: RetryOptions & { readonly keys?: Keys | (() => Keys) } = {},
 ): Promise<Archive> {
-  const envelope = new NodeEnvelope([...(keyFile === '' ? [] : readKeyFile(keyFile)), ...keys]);
+  const envelope = new NodeEnvelope(
+    keyFile === '' ? [] : readKeyFile(keyFile),
+    typeof keys === 'function' ? keys : () => keys,
+  );
   const store =
     location.kind === 'folder'
       ? new FolderStore(location.path)

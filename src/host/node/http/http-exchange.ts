@@ -10,7 +10,7 @@ import type {
   HttpResponse,
 } from '../../../base/platform/index.ts';
 import { noteActivity } from '../../../base/stdx/index.ts';
-import { certifiedNameOf } from '../net/certified-socket.ts';
+import { certificateOf } from '../net/certified-socket.ts';
 import { heldSince } from '../net/held-input.ts';
 import { addressOf } from '../net/socket-address.ts';
 import { SocketWriter } from '../net/socket-writer.ts';
@@ -79,7 +79,7 @@ export class HttpExchange implements HttpRequest {
   }
 
   get certificateName(): string {
-    return certifiedNameOf(this.#request.socket) ?? '';
+    return certificateOf(this.#request.socket)?.name ?? '';
   }
 
   header(name: string): string | undefined {

@@ -4,8 +4,8 @@
  * as if it had accepted it itself. A connection that sends nothing for `silenceMs` is closed, unless that is 0.
  */
 import type { Socket } from 'node:net';
-import type { ByteStream } from '../../../base/platform/index.ts';
-import { rememberCertifiedName } from '../net/certified-socket.ts';
+import type { ByteStream, ClientCertificate } from '../../../base/platform/index.ts';
+import { rememberCertificate } from '../net/certified-socket.ts';
 import { SocketStream } from '../net/socket-stream.ts';
 
 export interface ConnectionHandlers {
@@ -49,14 +49,14 @@ export function chooseSecurity(
 
 /**
  * Waits for the first bytes and hands the socket over. `onDecided` is called once, when the protocol is known
- * or the socket closes. `certifiedName` is the name in the peer's certificate, if it is used.
+ * or the socket closes. `certificate` is the one by which the peer logs in, if any.
  */
 export function chooseProtocol(
   socket: Socket,
   silenceMs: number,
   handlers: ConnectionHandlers,
   onDecided: () => void,
-  certifiedName?: string,
+  certificate?: ClientCertificate,
 ): void {
   handlers.onSocket?.(socket);
   let head: Buffer = Buffer.alloc(0);
@@ -75,9 +75,9 @@ export function chooseProtocol(
     socket.off('timeout', giveUp);
     socket.pause();
     if (isHttp2) {
-      handlers.onHttp2(new SocketStream(socket, head, certifiedName), socket);
+      handlers.onHttp2(new SocketStream(socket, head, certificate), socket);
     } else {
-      if (certifiedName !== undefined) rememberCertifiedName(socket, certifiedName);
+      if (certificate !== undefined) rememberCertificate(socket, certificate);
       socket.unshift(head);
       // Left paused: its new owner resumes it.
       handlers.onHttp1(socket);

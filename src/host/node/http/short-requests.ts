@@ -14,7 +14,7 @@ import type {
 } from '../../../base/platform/index.ts';
 import { noteActivity } from '../../../base/stdx/index.ts';
 import { systemClock } from '../clock.ts';
-import { certifiedNameOf } from '../net/certified-socket.ts';
+import { certificateOf } from '../net/certified-socket.ts';
 import { type ClientInput, clientInputOf, unsentBytesOf } from '../net/client-input.ts';
 import { heldSince } from '../net/held-input.ts';
 import { noteIdle } from '../net/idle-connections.ts';
@@ -139,7 +139,7 @@ export class ShortRequests {
     if (this.#meter !== undefined) this.#meter.measure = () => this.#heldBytes;
     this.remoteAddress = addressOf(socket);
     this.isSecure = 'encrypted' in socket;
-    this.certificateName = certifiedNameOf(socket) ?? '';
+    this.certificateName = certificateOf(socket)?.name ?? '';
     for (const [event, listener] of this.#listeners) socket.on(event, listener);
     socket.setNoDelay(true).setTimeout(HEAD_TIMEOUT_MS).resume();
   }

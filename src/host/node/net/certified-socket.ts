@@ -1,20 +1,18 @@
-/**
- * The name in the peer's certificate. It is stored on the socket, because the HTTP/1.1 server receives
- * nothing else.
- */
-import type { Socket } from 'node:net';
+/** The certificate by which the peer logs in. It is stored on the socket, because the HTTP/1.1 server receives nothing else. */
 
-const CERTIFIED_NAME = Symbol('certified name');
+import type { Socket } from 'node:net';
+import type { ClientCertificate } from '../../../base/platform/index.ts';
+
+const CERTIFICATE = Symbol('certificate');
 
 interface CertifiedSocket extends Socket {
-  [CERTIFIED_NAME]?: string;
+  [CERTIFICATE]?: ClientCertificate;
 }
 
-export function rememberCertifiedName(socket: Socket, name: string): void {
-  (socket as CertifiedSocket)[CERTIFIED_NAME] = name;
+export function rememberCertificate(socket: Socket, certificate: ClientCertificate): void {
+  (socket as CertifiedSocket)[CERTIFICATE] = certificate;
 }
 
-/** Undefined unless a client certificate was requested to identify the user. */
-export function certifiedNameOf(socket: Socket): string | undefined {
-  return (socket as CertifiedSocket)[CERTIFIED_NAME];
+export function certificateOf(socket: Socket): ClientCertificate | undefined {
+  return (socket as CertifiedSocket)[CERTIFICATE];
 }

@@ -1,6 +1,7 @@
 /** One listening address for HTTP/2 and HTTP/1.1, in plain text, by TLS, or both. */
 
 import { createServer, type Socket } from 'node:net';
+import type { ClientCertificate } from '../../../base/platform/index.ts';
 import { type ConnectionHandlers, chooseProtocol, chooseSecurity } from '../http/protocol-choice.ts';
 import { TlsAcceptor, type TlsAcceptorOptions } from '../tls/acceptor.ts';
 import { acceptBacklog } from './accept-backlog.ts';
@@ -53,11 +54,11 @@ export async function listenClient(
       undecided.delete(socket);
     };
   };
-  const choose = (socket: Socket, handlers: ConnectionHandlers, certifiedName?: string): void => {
+  const choose = (socket: Socket, handlers: ConnectionHandlers, certificate?: ClientCertificate): void => {
     const waitMs = side === 'client' && handlers === secure ? TLS_FIRST_BYTES_MS : silenceMs;
-    chooseProtocol(socket, waitMs, handlers, awaitBytes(socket), certifiedName);
+    chooseProtocol(socket, waitMs, handlers, awaitBytes(socket), certificate);
   };
-  const acceptor = secure && new TlsAcceptor(secure.tls, (socket, name) => choose(socket, secure, name));
+  const acceptor = secure && new TlsAcceptor(secure.tls, (socket, shown) => choose(socket, secure, shown));
   const servePlain = (socket: Socket): void => {
     choose(socket, plain!);
     socket.resume();

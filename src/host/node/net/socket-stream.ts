@@ -4,7 +4,12 @@
  */
 
 import type { Socket } from 'node:net';
-import type { ByteStream, ByteStreamHandlers, FailureKind } from '../../../base/platform/index.ts';
+import type {
+  ByteStream,
+  ByteStreamHandlers,
+  ClientCertificate,
+  FailureKind,
+} from '../../../base/platform/index.ts';
 import { noteActivity } from '../../../base/stdx/index.ts';
 import { connectionErrorText } from '../tls/go-errors.ts';
 import { failureOf } from './failure.ts';
@@ -20,7 +25,7 @@ export const LINGER_MS = 5000;
 
 export class SocketStream implements ByteStream {
   readonly remoteAddress: string;
-  readonly certifiedName: string | undefined;
+  readonly certificate: ClientCertificate | undefined;
   failureKind: FailureKind | undefined;
   #handlers: ByteStreamHandlers = UNSET;
   readonly #socket: Socket;
@@ -29,10 +34,10 @@ export class SocketStream implements ByteStream {
   #reason: string | undefined;
 
   /** `head` is what was read from the socket already. */
-  constructor(socket: Socket, head?: Uint8Array, certifiedName?: string) {
+  constructor(socket: Socket, head?: Uint8Array, certificate?: ClientCertificate) {
     this.#socket = socket;
     this.#writer = new SocketWriter(socket);
-    this.certifiedName = certifiedName;
+    this.certificate = certificate;
     this.remoteAddress = addressOf(socket);
     socket.setNoDelay(true);
     socket.on('end', () => this.#lost());

@@ -4,9 +4,12 @@
  *
  * OpenSSL supplies the peer's certificate, but we verify it ourselves; see `chain.ts`.
  */
+
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import type { ClientCertificate } from '../../../base/platform/index.ts';
 import { canonicalAddress, must } from '../../../base/stdx/index.ts';
+import { certificateRole } from '../../../rpc/wire/index.ts';
 import { addressOf } from '../net/socket-address.ts';
 import { type AlternativeNames, alternativeNames, commonNameOf } from './certificate-names.ts';
 import { exclusionOf, foreignAddress } from './client-checks.ts';
@@ -46,8 +49,8 @@ export interface TlsAcceptorOptions {
   readonly handshakesMax?: (() => number) | undefined;
 }
 
-/** `certifiedName` is the common name of the certificate that was asked for, if client certificates are. */
-export type OnSecure = (socket: TLSSocket, certifiedName: string | undefined) => void;
+/** `certificate` is the one by which the client logs in, if any. */
+export type OnSecure = (socket: TLSSocket, certificate: ClientCertificate | undefined) => void;
 
 /** A handshake that is in progress, or whose certificate is being verified. */
 interface Handshake {
@@ -126,7 +129,7 @@ export class TlsAcceptor {
     const socket = new TLSSocket(raw, {
       isServer: true,
       secureContext: must(material.server, 'a TLS listener has a certificate'),
-      requestCert: this.#asks,
+      requestCert: this.#asks || this.#options.files.settings.takesIssuedLogins === true,
       // Has OpenSSL refuse clients without a certificate; it refuses no others.
       rejectUnauthorized: this.#asks,
       ALPNCallback: ({ protocols: offered }) => protocols.find((protocol) => offered.includes(protocol)),
@@ -178,8 +181,16 @@ export class TlsAcceptor {
       }
     }
     if (!this.#end(handshake) || socket.destroyed) return;
-    const { clientCertAuth } = this.#options.files.settings;
-    this.#onSecure(socket, clientCertAuth ? commonNameOf(shown[0]!.source) : undefined);
+    this.#onSecure(socket, this.#loginOf(socket, shown));
+  }
+
+  #loginOf(socket: TLSSocket, [verified]: ShownCertificates): ClientCertificate | undefined {
+    const { settings, issued } = this.#options.files;
+    if (settings.clientCertAuth) return { name: commonNameOf(verified!.source) };
+    // A certificate of another CA is ignored, so that its client can log in with a password.
+    const offered = settings.takesIssuedLogins ? socket.getPeerX509Certificate() : undefined;
+    if (offered === undefined || !issued!.admits(socket, offered)) return undefined;
+    return { name: commonNameOf(offered), role: certificateRole(offered.serialNumber) };
   }
 
   async #problemOf(

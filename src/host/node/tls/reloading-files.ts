@@ -9,6 +9,7 @@ import type { Socket } from 'node:net';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import type { LogSink } from '../../../base/platform/index.ts';
 import { type AuthorityPool, poolOf } from './authority-pool.ts';
+import type { IssuedSide } from './issued-side.ts';
 import { FILES_WAIT_MS_MAX } from './limits.ts';
 import { type PairFile, pairProblem } from './pair-problem.ts';
 import { certificateBlocks } from './pem.ts';
@@ -68,29 +69,31 @@ interface Pairs {
 
 export class ReloadingFiles implements TlsSource {
   readonly settings: TlsSettings;
-  readonly #pairs: WatchedFiles<Pairs>;
+  readonly #pairs: WatchedFiles<Pairs | undefined>;
   readonly #trusted: WatchedFiles<Authorities | undefined>;
   readonly #revoked: WatchedFiles<RevocationList | undefined>;
   readonly #check: SharedCheck | undefined;
   readonly #revocable: RevocableConnections;
   #material: TlsMaterial;
+  /** What the member has issued for itself, and its state when the material was made. */
+  readonly issued: IssuedSide | undefined;
+  #issuedUsed: IssuedTls | undefined;
 
   /** Throws {@link TlsFileError} if the files cannot be used. `problemOf` also judges each renewed certificate. */
   constructor(
-    settings: TlsSettings & { readonly issued?: IssuedTls },
+    settings: TlsSettings & { readonly issued?: IssuedSide },
     log: LogSink,
     problemOf?: CertificateCheck,
   ) {
     const { issued, certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile } = settings;
     const crlFile = asksForCertificate(settings) ? settings.crlFile : '';
     this.settings = settings;
-    this.#trusted = new WatchedFiles([trustedCaFile], log, (load) => {
-      if (issued && settings.issuer === 'peer')
-        return readAuthorities(ISSUED, () => Buffer.from(issued.authority));
-      return trustedCaFile === '' ? undefined : readAuthorities(trustedCaFile, load);
-    });
+    this.issued = issued;
+    this.#trusted = new WatchedFiles([trustedCaFile], log, (load) =>
+      trustedCaFile === '' ? undefined : readAuthorities(trustedCaFile, load),
+    );
     this.#pairs = new WatchedFiles([certFile, keyFile, clientCertFile, clientKeyFile], log, (load) =>
-      issued ? issuedPairs(issued) : readPairs(settings, load, problemOf),
+      issued ? undefined : readPairs(settings, load, problemOf),
     );
     this.#revoked = new WatchedFiles([crlFile], log, (load) =>
       crlFile === '' ? undefined : readRevoked(crlFile, load),
@@ -116,6 +119,7 @@ export class ReloadingFiles implements TlsSource {
   }
 
   current(): TlsMaterial {
+    if (this.issued?.current !== this.#issuedUsed) this.#material = this.#combine();
     return this.#material;
   }
 
@@ -124,6 +128,9 @@ export class ReloadingFiles implements TlsSource {
   }
 
   checkRevocation(socket: Socket, shown: ShownCertificates): string | undefined {
+    // The handshake may have begun before a rotation dropped the CA.
+    if (this.settings.issuer === 'peer' && !this.issued!.admits(socket, shown[0]!.source))
+      return 'tls: the certificate is of a secret that has been dropped';
     const revoked = this.#revoked.content;
     if (revoked === undefined) return undefined;
     const serials = shown.map(({ source }) => source.serialNumber);
@@ -134,13 +141,18 @@ export class ReloadingFiles implements TlsSource {
   }
 
   #combine(): TlsMaterial {
-    const pairs = this.#pairs.content;
-    const trusted = this.#trusted.content;
+    const { issuer, takesIssuedLogins } = this.settings;
+    const issued = this.issued?.current;
+    this.#issuedUsed = issued;
+    const pairs = issued ? issuedPairs(issued) : this.#pairs.content!;
+    const trustsIssued = issued !== undefined && (issuer === 'peer' || takesIssuedLogins === true);
+    const trusted = trustsIssued
+      ? readAuthorities(ISSUED, () => Buffer.from(issued.authority))
+      : this.#trusted.content;
     const options = optionsOf(this.settings, trusted);
     let client: SecureContext | undefined;
     let validities: readonly Validity[] | undefined;
     // What the member has issued never expires.
-    const { issuer } = this.settings;
     const blocksOf = (each: Pair | undefined) =>
       each === undefined || issuer !== undefined ? [] : certificateBlocks(each.cert.content);
     return {
@@ -151,7 +163,7 @@ export class ReloadingFiles implements TlsSource {
         (validities ??= [
           earliestValidity('cert-file', blocksOf(pairs.server)),
           earliestValidity('client-cert-file', pairs.client === pairs.server ? [] : blocksOf(pairs.client)),
-          earliestValidity('trusted-ca-file', issuer === 'peer' ? [] : (trusted?.blocks ?? [])),
+          earliestValidity('trusted-ca-file', trustsIssued ? [] : (trusted?.blocks ?? [])),
         ].filter((each) => each !== undefined)),
     };
   }

@@ -1,6 +1,6 @@
 /** TLS settings of one side of a member, the clients' or the peers'. */
 
-/** A certificate, its key and the certificate of its CA, in PEM. They exist only in memory. */
+/** A certificate, its key and the CAs that vouch for the other end, in PEM. They exist only in memory. */
 export interface IssuedTls {
   readonly cert: string;
   readonly key: string;
@@ -28,6 +28,8 @@ export interface TlsSettings {
   readonly versions: TlsVersions;
   /** The CA of the cluster file that issues the certificate, if no file has one. The peers' CA is also the trusted one. */
   readonly issuer?: 'server' | 'peer';
+  /** Clients may log in with a certificate of the cluster file, but need none. */
+  readonly takesIssuedLogins?: boolean;
 }
 
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3';

@@ -65,7 +65,10 @@ export class LocalCalls {
       },
     });
     // The services treat the user like one named by a client certificate, which needs no token and so no majority.
-    Object.assign(call, { certifiedName: user, joinsPieces: true }).deliver(message);
+    Object.assign(call, {
+      certificate: user === undefined ? undefined : { name: user },
+      joinsPieces: true,
+    }).deliver(message);
     return call;
   }
 }

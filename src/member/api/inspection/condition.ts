@@ -25,6 +25,7 @@ export function conditionMessage(condition: Condition): MemberCondition {
     copyBytes: copies.bytes,
     recoveries: condition.recoveries,
     memoryNeededBytes: condition.memoryNeededBytes ?? 0,
+    rotation: condition.rotation ?? '',
   };
 }
 

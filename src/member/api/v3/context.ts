@@ -49,7 +49,7 @@ export function emptyScratch(context: ReadContext): ByteWriter {
   return context.scratch;
 }
 
-/** A read in several steps fails if this changes, which includes that auth is enabled. */
+/** A read in several steps begins again if this changes, which includes that auth is enabled. */
 export function authRevisionOf({ machine: { auth } }: ReadContext): number {
   return auth.enabled ? auth.revision : -1;
 }

@@ -11,6 +11,22 @@ import type { Incarnation, SharedIncarnation } from '../incarnation/incarnation.
 import { isRestore, type Restore } from '../incarnation/restored-state.ts';
 import { REASON_CHARACTERS_MAX } from '../limits.ts';
 
+/** The IDs of the secrets in a member's cluster file. It presents the first, and trusts the others too. */
+export interface HeldSecrets {
+  readonly secret: string;
+  readonly nextSecret?: string | undefined;
+  readonly formerSecret?: string | undefined;
+  /** Which password root has, once this member has dropped a secret and has looked. */
+  readonly rootPassword?: 'former' | 'derived' | 'other' | undefined;
+}
+
+/** Returns the step of an unfinished rotation that the member has taken, or an empty string. */
+function rotationOf(secrets: HeldSecrets | undefined): string {
+  if (secrets?.nextSecret !== undefined) return 'trust';
+  if (secrets?.formerSecret !== undefined) return 'present';
+  return secrets?.rootPassword === 'former' ? 'drop' : '';
+}
+
 /** The state of the process, and the description of its member if that runs. Ids are in hexadecimal. */
 export interface MemberReport {
   /** Tells two processes with the same settings apart. */
@@ -32,6 +48,7 @@ export interface MemberReport {
   readonly condition?: Condition;
   /** A hash of `--initial-cluster-token`. */
   readonly token?: string;
+  readonly secrets?: HeldSecrets | undefined;
   readonly history?: SharedIncarnation | undefined;
   /** True if the member's log still begins at a restored state. */
   readonly isRestored?: boolean;
@@ -92,6 +109,7 @@ export class OwnReport {
   incarnation: Incarnation | undefined;
   backup: (() => unknown) | undefined;
   disk: (() => Pick<MemberReport, 'lacksDiskRoom' | 'spareDiskBytes'>) | undefined;
+  secrets: (() => HeldSecrets) | undefined;
   copies: Condition['copies'] = { count: 0, bytes: 0 };
   /** What the running member's autopilot cannot do. */
   obstacle = '';
@@ -163,6 +181,7 @@ export class OwnReport {
       copies,
       recoveries: recoveries(),
       memoryNeededBytes: this.memoryNeededBytes,
+      rotation: rotationOf(this.secrets?.()),
     };
   }
 
@@ -184,7 +203,7 @@ export class OwnReport {
   current(): MemberReport {
     const { instance, member } = this;
     const { token, wanted, trusted } = this.settings;
-    const always = { instance, token, condition: this.condition() };
+    const always = { instance, token, secrets: this.secrets?.(), condition: this.condition() };
     if (member === undefined) return { ...always, founds: this.founds?.toString(16) };
     const described = member.describe();
     const { id, leader, hasHistory, heardFrom, hears, isRestored, outline, revision, databaseBytes, memory } =

@@ -42,7 +42,7 @@ export function hasOrigin(path: string, origin: string): boolean {
   return existsSync(path) && readFileSync(path, 'utf8').startsWith(originLine(origin));
 }
 
-function defaultDirectories(): { configDir: string; dataDir: string } {
+export function defaultDirectories(): { configDir: string; dataDir: string } {
   if (process.getuid?.() === 0) return { configDir: CONFIG_DIR, dataDir: DATA_DIR };
   const { XDG_CONFIG_HOME, XDG_DATA_HOME } = process.env;
   return {

@@ -7,6 +7,7 @@ import { must, shellWord } from '../../../base/stdx/index.ts';
 import {
   backupKeysOf,
   type ClusterFile,
+  HeldFile,
   newClusterFile,
   newToken,
   readClusterFile,
@@ -91,7 +92,7 @@ async function restoreOf(
   if (location.kind === 'folder' && !existsSync(url))
     throw new CommandError(`--restore-from: ${url} does not exist`);
   // Without the old file there is no key, and an archive can be read only if it is not encrypted.
-  const clusterFile = given.isGiven('cluster-file') ? file : undefined;
+  const clusterFile = given.isGiven('cluster-file') ? new HeldFile('', file) : undefined;
   const choice = { target: targetOf(given), timelineId: given.text('timeline') };
   const bumpRevision = await bumpOf(given, location, old, keyFile);
   return { url, location, keyFile, clusterFile, ...choice, isStandby: false, bumpRevision };

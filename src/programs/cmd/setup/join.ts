@@ -31,7 +31,11 @@ interface Found {
   readonly view: RunningResponse;
 }
 
-async function findCluster(peers: Peers, urls: readonly string[], { token }: ClusterFile): Promise<Found> {
+export async function findCluster(
+  peers: Peers,
+  urls: readonly string[],
+  { token }: ClusterFile,
+): Promise<Found> {
   const responses = await peers.explore(urls);
   const all = [...responses.values()].filter(isRunning);
   const running = all.filter(({ report }) => report?.token === tokenHash(SYSTEM.sha1, token));

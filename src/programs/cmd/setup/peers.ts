@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import { createServer, get } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { type Failure, type HttpClient, otherFailure } from '../../../base/platform/index.ts';
-import { type ClusterFile, type IssuedTls, issueTls } from '../../../host/cluster-file/index.ts';
+import { type IssuedTls, issueTls, type Secrets } from '../../../host/cluster-file/index.ts';
 import { systemClock } from '../../../host/node/clock.ts';
 import {
   CancellableWait,
@@ -21,8 +21,8 @@ export class Peers implements HttpClient {
   readonly problems = new Map<string, Failure>();
   readonly #tls: IssuedTls;
 
-  static async open(file: ClusterFile, host: Host): Promise<Peers> {
-    return new Peers(await issueTls(file, 'peer', [host.addresses[0]!.host]));
+  static async open(file: Secrets, host?: Host): Promise<Peers> {
+    return new Peers(await issueTls(file, 'peer', host === undefined ? [] : [host.addresses[0]!.host]));
   }
 
   private constructor(tls: IssuedTls) {

@@ -1,6 +1,6 @@
 /**
- * `quoin init` and `quoin join`, which make this host a member of a cluster that has one secret
- * (docs/decisions/0026-one-secret.md). This file has their flags. Read `init.ts` and `join.ts` next.
+ * `quoin init` and `quoin join`, which make this host a member of a cluster that has one secret, and `quoin rotate`,
+ * which replaces that secret (docs/decisions/0026-one-secret.md). This file has their flags. Read `init.ts` and `join.ts` next.
  */
 import { Arguments } from '../../../base/flags/arguments.ts';
 import { flagLines, parseToolFlags, type ToolFlag, ToolFlagError } from '../../../base/flags/index.ts';
@@ -13,6 +13,7 @@ import { TARGET_FLAGS } from '../../tool/archive-flags.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import { init } from './init.ts';
 import { join } from './join.ts';
+import { rotate } from './rotate.ts';
 
 const flag = (name: string, kind: ToolFlag['kind'], usage: string): ToolFlag => {
   const empty = kind === 'bool' ? false : kind === 'string' ? '' : kind === 'uint' ? 0 : [];
@@ -82,6 +83,23 @@ export const SETUP_COMMANDS = {
       ),
     ],
   },
+  rotate: {
+    summary: `Replaces the secret of the cluster while it serves. Take each step on all hosts before the next:
+  trust     accepts the new secret beside the old one
+  present   uses the new secret for certificates and the backup
+  drop      refuses the old secret`,
+    usage: 'quoin rotate trust|present|drop [flags]',
+    run: rotate,
+    flags: [
+      flag(
+        'cluster-file',
+        'string',
+        'For trust: the file from "quoinctl cluster-file --new-secret", or - for standard input',
+      ),
+      flag('yes', 'bool', 'Confirm that the applications are ready for the step'),
+      ...HOST_FLAGS.filter(({ name }) => name === 'config-dir'),
+    ],
+  },
 };
 
 export async function runSetup([name, ...words]: readonly string[]): Promise<never> {
@@ -93,7 +111,7 @@ export async function runSetup([name, ...words]: readonly string[]): Promise<nev
       (each) => given.isGiven(each.name) && String(parsed.values.get(each.name)) === '',
     );
     if (parsed.help) console.log(`${summary}\n\nUsage: ${usage}\n\n${flagLines(flags)}`);
-    else if (given.args.length > 0) throw new ToolFlagError(`${name} takes only flags`);
+    else if (given.args.length > 0 && name !== 'rotate') throw new ToolFlagError(`${name} takes only flags`);
     // An empty variable in a script must not select a default. Only a restore can do without the backup of its file.
     else if (empty !== undefined && !(empty.name === 'backup-url' && given.isGiven('restore-from')))
       throw new ToolFlagError(`--${empty.name} is empty`);

@@ -4,8 +4,11 @@ import { badArguments, type Call, type Command, option } from '../command.ts';
 import { newPassword } from '../new-password.ts';
 import { doneView } from '../print/done-view.ts';
 
+/** The setting with the directory for a new certificate. No flag has this name. */
+const CERT_DIRECTORY = 'cert-directory';
+
 export const userAdd: Command = {
-  operands: '<name>[:password]',
+  operands: '<name>[:password] [--cert <directory>]',
   example: 'user add alice',
   flags: [
     option('interactive', 'bool', true, 'Prompt for the password; if false, read it from standard input'),
@@ -18,24 +21,38 @@ export const userAdd: Command = {
       'Also create a role that may read the keys with this prefix; may be repeated',
     ),
     option('readwrite', 'stringArray', [], 'Like --read, but the role may also write'),
+    option('admin', 'bool', false, 'Grant the role root'),
   ],
+  // Without its key, a certificate could not be that of the caller.
+  reinterpret(parsed) {
+    if (!parsed.given.has('cert') || parsed.given.has('key')) return parsed;
+    const values = new Map(parsed.values).set(CERT_DIRECTORY, parsed.values.get('cert')!).set('cert', '');
+    return { ...parsed, values, given: new Set([...parsed.given].filter((flag) => flag !== 'cert')) };
+  },
   async run(call) {
     const [given] = call.args;
     if (given === undefined || call.args.length > 1) {
       throw badArguments('user add command requires user name as its argument');
     }
     const noPassword = call.is('no-password');
-    const hasRole = permissionsOf(call).length > 0;
+    const directory = call.text(CERT_DIRECTORY) as string | undefined;
+    const isWhole = permissionsOf(call).length > 0 || call.is('admin') || directory !== undefined;
     const hasPassword =
       noPassword ||
       given.includes(':') ||
       call.text('new-user-password') !== '' ||
       call.isGiven('interactive');
-    if (hasRole && !hasPassword) return addApplicationUser(call, given, undefined);
-    const { name, password } = await credentialsOf(call, given);
-    if (hasRole) return addApplicationUser(call, name, password);
+    const { name, password } =
+      isWhole && !hasPassword ? { name: given, password: directory && '' } : await credentialsOf(call, given);
+    if (isWhole) {
+      const certificate =
+        directory === undefined
+          ? undefined
+          : new (await import('../user-certificate.ts')).UserCertificate(call, name, directory);
+      return addApplicationUser(call, name, password, certificate);
+    }
     const client = await call.connect();
-    const response = await client.rpc.auth.userAdd({ name, password, options: { noPassword } });
+    const response = await client.rpc.auth.userAdd({ name, password: password!, options: { noPassword } });
     call.print(doneView(AuthUserAddResponse, response, `User ${name} created`));
   },
 };

@@ -1,4 +1,4 @@
-import { AuthUserDeleteResponse } from '../../../rpc/wire/index.ts';
+import { AuthUserDeleteResponse, certificateRole, listedSerials } from '../../../rpc/wire/index.ts';
 import { badArguments, type Command } from '../command.ts';
 import { doneView } from '../print/done-view.ts';
 
@@ -11,7 +11,11 @@ export const userDelete: Command = {
       throw badArguments('user delete command requires user name as its argument');
     }
     const client = await call.connect();
-    const response = await client.rpc.auth.userDelete({ name });
+    const { auth } = client.rpc;
+    // The user's certificates end with it, but the roles that list them would stay.
+    const roles = call.isGiven('cluster-file') ? (await auth.userGet({ name })).roles : [];
+    const response = await auth.userDelete({ name });
+    for (const serial of listedSerials(roles)) await auth.roleDelete({ role: certificateRole(serial) });
     call.print(doneView(AuthUserDeleteResponse, response, `User ${name} deleted`));
   },
 };

@@ -14,6 +14,11 @@ export const userPasswd: Command = {
     if (name === undefined || call.args.length > 1) {
       throw badArguments('user passwd command requires user name as its argument');
     }
+    if (name === 'root' && call.isGiven('cluster-file')) {
+      call.terminal.note(
+        `warning: every command that logs in with the cluster file, such as a scheduled snapshot, will then fail unless it has --user=root and the new password. Access files keep working. This locks out nobody who has the secret: for that, use "quoin rotate". A restore brings back the derived password.`,
+      );
+    }
     const password = await newPassword(call, name);
     const client = await call.connect();
     const response = await client.rpc.auth.userChangePassword({ name, password });

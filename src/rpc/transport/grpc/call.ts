@@ -1,4 +1,4 @@
-import type { PhaseRecorder } from '../../../base/platform/index.ts';
+import type { ClientCertificate, PhaseRecorder } from '../../../base/platform/index.ts';
 import type { Piece } from '../../../base/stdx/index.ts';
 
 /** The connection of a call. Its calls have the same object. */
@@ -52,11 +52,8 @@ export interface ServerCall extends PhaseRecorder {
   readonly remoteAddress: string;
   /** Undefined for a call from within the process. */
   readonly source?: CallSource | undefined;
-  /**
-   * The common name in the certificate of the caller's connection, '' if it has none; undefined if no certificate was
-   * asked for.
-   */
-  readonly certifiedName?: string | undefined;
+  /** The certificate by which the caller's connection logs in, if any. */
+  readonly certificate?: ClientCertificate | undefined;
   /** Where a call comes from that did not arrive by gRPC. Its certificate names no user. */
   readonly origin?: CallOrigin | undefined;
   /** True if the request counts against the request memory budget until it is answered, which slows its sender down. */

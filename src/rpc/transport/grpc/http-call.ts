@@ -2,6 +2,7 @@
  * A plain HTTP request on a connection that also serves gRPC. This happens over TLS, where clients negotiate
  * HTTP/2 for any kind of request. The request and response bodies have no gRPC message prefix.
  */
+import type { ClientCertificate } from '../../../base/platform/index.ts';
 import type { HeaderField } from '../http2/hpack-table.ts';
 import { UNGRANTED_MESSAGE_BYTES_MAX } from '../intake.ts';
 import type { Outlet } from '../unsent-bytes.ts';
@@ -14,7 +15,7 @@ export interface HttpCall {
   /** Pseudo-header fields included. */
   readonly fields: readonly HeaderField[];
   readonly remoteAddress: string;
-  readonly certifiedName: string | undefined;
+  readonly certificate: ClientCertificate | undefined;
   readonly heldSince: number | undefined;
   readonly source: CallSource & Outlet;
   /** A piece of the body; the receiver may keep the memory. */

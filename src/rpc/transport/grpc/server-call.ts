@@ -1,5 +1,5 @@
 /** One RPC on the server: the stream and its call in one object, as nearly every stream is a short call. */
-import type { Phase, PhaseMark } from '../../../base/platform/index.ts';
+import type { ClientCertificate, Phase, PhaseMark } from '../../../base/platform/index.ts';
 import { discardPieces, type Piece } from '../../../base/stdx/index.ts';
 import type { Claim } from '../claims.ts';
 import { Http2Stream } from '../http2/stream.ts';
@@ -14,7 +14,7 @@ import type { SlowCalls } from './slow-calls.ts';
 /** The connection as its calls need it. */
 export interface ServerCallOwner {
   readonly remoteAddress: string;
-  readonly certifiedName: string | undefined;
+  readonly certificate: ClientCertificate | undefined;
   readonly slowCalls: SlowCalls | undefined;
   readonly source: CallSource &
     Outlet & {
@@ -155,8 +155,8 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
     return this.owner.remoteAddress;
   }
 
-  get certifiedName(): string | undefined {
-    return this.owner.certifiedName;
+  get certificate(): ClientCertificate | undefined {
+    return this.owner.certificate;
   }
 
   get source(): CallSource & Outlet {

@@ -6,6 +6,7 @@
  * buffer in one go. All else (a message over several frames, compression, responses that must wait) takes the
  * slower paths below.
  */
+import type { ClientCertificate } from '../../../base/platform/index.ts';
 import { assert, lengthOfPieces, MalformedError, type Piece, Status } from '../../../base/stdx/index.ts';
 import type { Http2Connection } from '../http2/connection.ts';
 import type { ConnectionHost } from '../http2/connection-host.ts';
@@ -74,8 +75,8 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     return this.#connection.remoteAddress;
   }
 
-  get certifiedName(): string | undefined {
-    return this.#options.certifiedName;
+  get certificate(): ClientCertificate | undefined {
+    return this.#options.certificate;
   }
 
   get lastHeadBytes(): number {

@@ -1,5 +1,5 @@
 /** Options of a server connection. */
-import type { Clock, LogSink } from '../../../base/platform/index.ts';
+import type { ClientCertificate, Clock, LogSink } from '../../../base/platform/index.ts';
 import type { FlushQueue } from '../http2/flush-queue.ts';
 import type { KeepaliveOptions } from '../http2/keepalive.ts';
 import { ASSEMBLY_BYTES_MAX, STREAM_WINDOW_BYTES } from '../http2/limits.ts';
@@ -51,7 +51,7 @@ export interface ServerOptions {
   /** One for all connections of a server; without it the connection has its own. */
   readonly flushQueue?: FlushQueue;
   /** See `ByteStream`. */
-  readonly certifiedName?: string | undefined;
+  readonly certificate?: ClientCertificate | undefined;
   /** One for all connections of a server; without it each is bounded by itself. */
   readonly intake?: Intake;
   /** One for all connections of a server. It is told about the responses that the peer has yet to read. */

@@ -5,7 +5,6 @@ import { Agent, request } from 'node:https';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { eventually, freePort, TestAuthority, tlsOptions } from '../../../support/harness/index.ts';
-import type { Stage } from '../stage.ts';
 
 const START_MS_MAX = 180_000;
 
@@ -37,6 +36,12 @@ export class StatusError extends Error {
   }
 }
 
+interface ApiServerStage {
+  readonly folder: string;
+  spawn(name: string, command: string[]): unknown;
+  after(end: () => void): void;
+}
+
 export class ApiServer {
   readonly #port: number;
   readonly #agent: Agent;
@@ -46,7 +51,12 @@ export class ApiServer {
     this.#agent = agent;
   }
 
-  static async start(stage: Stage, program: string): Promise<ApiServer> {
+  /** `etcdFlags` say how it reaches the members. */
+  static async start(
+    stage: ApiServerStage,
+    program: string,
+    etcdFlags: readonly string[],
+  ): Promise<ApiServer> {
     const authority = await TestAuthority.make('kubernetes');
     const admin = await authority.issue({ subject: 'O=system:masters, CN=admin' });
     const port = await freePort();
@@ -57,7 +67,6 @@ export class ApiServer {
       'secure-port': port,
       'cert-dir': stage.folder,
       'client-ca-file': authority.ca,
-      'etcd-servers': stage.urls.join(','),
       // The server attaches new events to a revoked lease for this long. The default is a minute.
       'lease-reuse-duration-seconds': 2,
       'service-account-issuer': 'https://kubernetes.default.svc',
@@ -68,7 +77,7 @@ export class ApiServer {
       'tls-private-key-file': admin.key,
     };
     const flags = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
-    stage.spawn('kube-apiserver', [program, ...flags]);
+    stage.spawn('kube-apiserver', [program, ...flags, ...etcdFlags]);
     const agent = new Agent({ keepAlive: true, ...tlsOptions({ ca: authority.ca, ...admin }) });
     stage.after(() => agent.destroy());
     const server = new ApiServer(port, agent);

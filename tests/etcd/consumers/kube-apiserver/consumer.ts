@@ -48,7 +48,7 @@ async function expectCompacted(server: ApiServer, { metadata }: KubeList): Promi
 }
 
 async function play(stage: Stage, program: string): Promise<void> {
-  const server = await ApiServer.start(stage, program);
+  const server = await ApiServer.start(stage, program, [`--etcd-servers=${stage.urls.join()}`]);
   let excused = EXCUSED.none;
   const failures: Error[] = [];
   const onError = (error: Error): void => {

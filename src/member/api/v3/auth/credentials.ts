@@ -10,7 +10,9 @@ import type { AuthRefusal, AuthStore, Credentials } from '../../../../store/auth
 import { authReason } from '../../../../store/state-machine/index.ts';
 import type { IdentifyContinuation } from '../../../server/index.ts';
 import { type ApiContext, type ReadContext, refuse } from '../context.ts';
+import type { OpenEndedCalls } from '../open-ended-calls.ts';
 import { isStreamHeld, isStreamTurnedAway, isTurnedAway } from '../turning-away.ts';
+import { certifiedCaller, unlistedRefusal } from './certified-caller.ts';
 
 const BEARER = 'Bearer ';
 
@@ -31,7 +33,7 @@ export function withTokenForLeader(
   const { machine, member, logins } = context;
   const token = tokenOf(call);
   const isMissing = token === undefined && machine.auth.enabled && !member.isLeader;
-  const caller = isMissing ? certifiedCaller(context, call) : undefined;
+  const caller = isMissing ? certifiedCaller(context.machine.auth, call) : undefined;
   if (caller === undefined) return next(token);
   void logins
     .vouchFor(caller)
@@ -53,16 +55,6 @@ export function judgeAdmin(
 }
 
 /**
- * Returns the user that the call's certificate names, with current permissions. As in etcd, this excludes calls marked
- * as coming from a gateway, whose certificate is the gateway's.
- */
-export function certifiedCaller(context: ReadContext, call: ServerCall): Credentials | undefined {
-  const user = call.certifiedName;
-  if (user === undefined || call.metadata('grpcgateway-accept') !== undefined) return undefined;
-  return { user, revision: context.machine.auth.revision };
-}
-
-/**
  * Continues once the caller is identified. An invalid token ends the call. Tokens are ignored while auth is disabled.
  */
 export function identify(
@@ -72,10 +64,10 @@ export function identify(
 ): void {
   if (!context.machine.auth.enabled) return next(undefined);
   const token = tokenOf(call);
-  if (token === undefined) return next(certifiedCaller(context, call));
-  const known = context.logins.known(token);
-  if (known !== undefined) return call.finished ? undefined : next(known);
-  if (context.logins.isAhead(token) && isTurnedAway(context, call)) return;
+  const known = callerNow(context, call, token);
+  if (known !== undefined) return token !== undefined && call.finished ? undefined : next(known);
+  if (isAnonymous(context, call, token)) return next(undefined);
+  if (isAhead(context, token) && isTurnedAway(context, call)) return;
   call.enter?.('auth');
   resolve(context, call, token, (caller, doubt) => {
     call.enter?.('handle');
@@ -84,19 +76,47 @@ export function identify(
   });
 }
 
+function callerNow(
+  context: ReadContext,
+  call: ServerCall,
+  token: string | undefined,
+): Credentials | undefined {
+  return token === undefined ? certifiedCaller(context.machine.auth, call) : context.logins.known(token);
+}
+
+/** For a call whose caller is not known: true if it has shown neither a token nor a certificate. */
+function isAnonymous(context: ReadContext, call: ServerCall, token: string | undefined): boolean {
+  return token === undefined && unlistedRefusal(context.machine.auth, call) === undefined;
+}
+
+/** True if an unknown token or certificate may be in an entry that this member has not applied yet. */
+function isAhead(context: ReadContext, token: string | undefined): boolean {
+  return token === undefined || context.logins.isAhead(token);
+}
+
 /** Continues unless the call ends while the member catches up. */
-function resolve(context: ReadContext, call: ServerCall, token: string, next: IdentifyContinuation): void {
+function resolve(
+  context: ReadContext,
+  call: ServerCall,
+  token: string | undefined,
+  next: IdentifyContinuation,
+): void {
+  const { auth } = context.machine;
   const waiting = context.member.turningAway?.waiting.add(call);
-  context.logins.identify(token, (caller, doubt) => {
+  const done: IdentifyContinuation = (caller, doubt) => {
     waiting?.delete(call);
     if (!call.finished) next(caller, doubt);
+  };
+  if (token !== undefined) return context.logins.identify(token, done);
+  context.member.readBarrier((refusal) => {
+    const caller = certifiedCaller(auth, call);
+    done(caller, caller === undefined ? (refusal ?? unlistedRefusal(auth, call)) : undefined);
   });
 }
 
 /** Returns the caller if it is known without waiting. Undefined means that {@link identify} must decide. */
 export function knownCaller(context: ReadContext, call: ServerCall): Credentials | undefined {
-  const token = tokenOf(call);
-  return token === undefined ? certifiedCaller(context, call) : context.logins.known(token);
+  return callerNow(context, call, tokenOf(call));
 }
 
 /** The caller that a method needs: any, one with a name, or root. */
@@ -126,7 +146,7 @@ export function refusalNow(
 ): Refusal | undefined {
   if (!context.machine.auth.enabled) return undefined;
   const token = tokenOf(call);
-  const caller = token === undefined ? certifiedCaller(context, call) : context.logins.known(token);
+  const caller = callerNow(context, call, token);
   if (token !== undefined && caller === undefined) return Reason.INVALID_AUTH_TOKEN;
   return authReason(ask(caller));
 }
@@ -178,14 +198,15 @@ export function refusalOfOpenStream(
 }
 
 /**
- * Holds back a stream's messages until its token is resolved, which may take a moment on a member that has not seen it
+ * Holds back a stream's messages until its token or certificate is resolved, which may take a moment on a member that has not seen it
  * yet. `open` then takes over the stream and receives them. If the token is invalid, each request is rejected
  * separately.
  */
 export function whenTokenKnown(context: ApiContext, call: StreamCall, open: () => void): void {
-  const token = context.machine.auth.enabled ? tokenOf(call) : undefined;
-  if (token === undefined || context.logins.known(token) !== undefined) return open();
-  if (context.logins.isAhead(token) && isStreamTurnedAway(context, call, 'unidentified')) return;
+  if (!context.machine.auth.enabled) return open();
+  const token = tokenOf(call);
+  if (callerNow(context, call, token) !== undefined || isAnonymous(context, call, token)) return open();
+  if (isAhead(context, token) && isStreamTurnedAway(context, call, 'unidentified')) return;
   call.pause();
   const onResolved: IdentifyContinuation = (_caller, doubt) => {
     if (doubt === Reason.TIMEOUT && isStreamHeld(context, call))
@@ -200,4 +221,11 @@ export function whenTokenKnown(context: ApiContext, call: StreamCall, open: () =
 /** The name of {@link knownCaller}, or undefined while authentication is off. */
 export function knownUser(context: ReadContext, call: ServerCall): string | undefined {
   return context.machine.auth.enabled ? knownCaller(context, call)?.user : undefined;
+}
+
+/** Has the calls that outlast their check, such as watches, end when their certificate is withdrawn. */
+export function endCallsOfWithdrawn({ machine: { auth } }: ReadContext, open: OpenEndedCalls): void {
+  const refusalOf = (call: ServerCall) =>
+    tokenOf(call) === undefined ? unlistedRefusal(auth, call) : undefined;
+  auth.listeners.add({ onAuthChange: () => (auth.enabled ? open.endEach(refusalOf) : undefined) });
 }

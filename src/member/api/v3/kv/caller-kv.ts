@@ -36,7 +36,8 @@ import {
   unlessLoading,
 } from '../../../../store/state-machine/index.ts';
 import type { Requester } from '../../../server/index.ts';
-import { certifiedCaller, tokenOf } from '../auth/credentials.ts';
+import { certifiedCaller } from '../auth/certified-caller.ts';
+import { tokenOf } from '../auth/credentials.ts';
 import { type ApiContext, emptyScratch } from '../context.ts';
 import { refusalBefore } from '../propose.ts';
 import { awaitLoad, refusesLoads } from '../wait-for-disk.ts';
@@ -179,7 +180,7 @@ export class CallerKv {
   #identify(next: (caller: Credentials | undefined) => void, refused: RefusalContinuation): void {
     const { machine, logins } = this.context;
     if (!machine.auth.enabled) return next(undefined);
-    if (this.#token === undefined) return next(certifiedCaller(this.context, this.call));
+    if (this.#token === undefined) return next(certifiedCaller(machine.auth, this.call));
     logins.identify(this.#token, (caller, doubt) => {
       if (caller === undefined) refused(doubt ?? Reason.INVALID_AUTH_TOKEN);
       else next(caller);

@@ -13,7 +13,6 @@ import {
   beginLength,
   endLength,
   RangeRequest,
-  Reason,
   type Refusal,
   SortOrder,
   SortTarget,
@@ -31,7 +30,6 @@ import type { Share } from '../../fairness/shares.ts';
 import {
   type ApiContext,
   admit,
-  authRevisionOf,
   emptyScratch,
   refuse,
   refuseMalformedMessage,
@@ -81,8 +79,8 @@ class RangeStream {
   readonly #share: Share;
   /** The store's revision at the first piece, for the header. */
   #storeRevision = 0;
-  /** The auth revision at which the permission was checked. */
-  readonly #authRevision: number;
+  /** The permission is checked again for each piece. */
+  readonly #authRefusal: () => Refusal | undefined;
   /** Continues the count, and then the reading of the keys. */
   #run: RangeRun | undefined;
   /** The keys in the interval, once they are counted. */
@@ -91,11 +89,17 @@ class RangeStream {
   #hasSent = false;
   #isCongested = false;
 
-  constructor(context: ApiContext, call: StreamCall, request: RangeRequest, share: Share) {
+  constructor(
+    context: ApiContext,
+    call: StreamCall,
+    request: RangeRequest,
+    share: Share,
+    authRefusal: () => Refusal | undefined,
+  ) {
     this.#context = context;
     this.#call = call;
     this.#request = request;
-    this.#authRevision = authRevisionOf(context);
+    this.#authRefusal = authRefusal;
     this.#share = share;
     call.onDrain = () => {
       if (!this.#isCongested) return;
@@ -148,7 +152,8 @@ class RangeStream {
 
   #sendPiece(): Refusal | undefined {
     const { machine, member } = this.#context;
-    if (machine.auth.enabled && machine.auth.revision !== this.#authRevision) return Reason.AUTH_OLD_REVISION;
+    const authRefusal = this.#authRefusal();
+    if (authRefusal !== undefined) return authRefusal;
     const out = emptyScratch(this.#context);
     out.byte(TAG_RANGE_RESPONSE);
     const start = beginLength(out);
@@ -214,12 +219,12 @@ function begin(context: ApiContext, call: StreamCall, request: RangeRequest): vo
   const refusal = checkRangeStream(request);
   if (refusal !== undefined) return refuse(call, refusal);
   whenReadable(context, call, request.serializable, (caller) => {
-    const { auth, permissions } = context.machine;
-    const authRefusal = auth.enabled ? authReason(permissions.range(caller, request)) : undefined;
+    const check = () => authReason(context.machine.permissions.range(caller, request));
+    const authRefusal = check();
     if (authRefusal !== undefined) return refuse(call, authRefusal);
     const { shares, reads } = context.traffic;
     const share = shares.of(call, caller?.user);
-    const stream = new RangeStream(context, call, request, share);
+    const stream = new RangeStream(context, call, request, share, check);
     if (reads.admits(share, false)) stream.work();
     else reads.postpone(call, share, request.key.length + request.rangeEnd.length, false, stream.work);
   });

@@ -158,11 +158,6 @@ class LongTxn extends SlicedRead {
     return false;
   }
 
-  /** A trial shows its caller nothing, and must not fail the write. */
-  protected override onAuthChanged(): false {
-    return this.#trial === undefined ? super.onAuthChanged() : this.restart();
-  }
-
   #beginAgain(): boolean {
     this.#reset();
     return ++this.#attempts < RANGE_SLICED_ATTEMPTS || this.finishAtOnce();

@@ -51,7 +51,8 @@ export abstract class SlicedRead implements LongRead {
     const { responses, reads, files } = context.traffic;
     if (call.finished) return this.drop();
     if (context.member.hasFailed) return this.refuse(Reason.STOPPED);
-    if (authRevisionOf(context) !== this.#authRevision) return this.onAuthChanged();
+    // A new start checks the caller again.
+    if (authRevisionOf(context) !== this.#authRevision) return this.restart();
     if (this.fileBytes > 0 && files!.isDiskBehind) {
       files!.whenFlushed(() => reads.add(this));
       return false;
@@ -104,10 +105,6 @@ export abstract class SlicedRead implements LongRead {
         return this.refuse(overloaded(refusals, 'compacted-read'));
     }
     return false;
-  }
-
-  protected onAuthChanged(): false {
-    return this.refuse(Reason.AUTH_OLD_REVISION);
   }
 
   /** The response needs more than `bytesMax` of memory. It is read again later if other responses have the disk. */
