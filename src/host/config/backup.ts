@@ -4,7 +4,7 @@ import { similarNames } from '../../base/flags/suggestions.ts';
 import { parseTime, TimeTextError } from '../../base/platform/index.ts';
 import type { BackupSettings, Target } from '../../member/backup/index.ts';
 import type { HeldFile } from '../cluster-file/index.ts';
-import { CredentialsError, useBackupCredentials } from '../node/backup/credentials-file.ts';
+import { CredentialsError, useCredentialsDespiteProblems } from '../node/backup/credentials-file.ts';
 import { type Location, LocationError, parseLocation } from '../node/backup/location.ts';
 import { ConfigError, SettingError } from './config-error.ts';
 import { SERVER_FLAGS } from './flags/server-flags.ts';
@@ -18,6 +18,8 @@ export interface ArchiveConfig {
   readonly keyFile: string;
   /** Its keys follow those of `keyFile`. Without either, the archive is not encrypted. */
   readonly clusterFile?: HeldFile | undefined;
+  /** Why the commands would refuse the file of `--backup-credentials`. */
+  readonly credentialsProblem?: string;
 }
 
 export interface RestoreConfig extends ArchiveConfig {
@@ -43,9 +45,9 @@ function fail(message: string): never {
   throw new ConfigError(message, 1);
 }
 
-function withCredentials(environment: Environment, path: string): Environment {
+function readCredentials(path: string, urls: readonly string[], environment: Environment) {
   try {
-    return path === '' ? environment : { ...environment, ...useBackupCredentials(path) };
+    return path === '' ? undefined : useCredentialsDespiteProblems({ path, urls, environment });
   } catch (error) {
     if (!(error instanceof CredentialsError)) throw error;
     return fail(error.message);
@@ -57,23 +59,34 @@ export function readBackup(
   environment: Environment,
   clusterFile?: HeldFile,
 ): BackupConfig {
-  const variables = withCredentials(environment, flags.value('backup-credentials') as string);
-  const archiveOf = (flag: string, fallback = ''): ArchiveConfig | undefined => {
-    const url = flags.isSet(flag) ? (flags.value(flag) as string) : fallback;
+  const urls = {
+    'backup-url': flags.isSet('backup-url')
+      ? (flags.value('backup-url') as string)
+      : (clusterFile?.current.backupUrl ?? ''),
+    'restore-from': flags.value('restore-from') as string,
+  };
+  const credentials = readCredentials(
+    flags.value('backup-credentials') as string,
+    Object.values(urls),
+    environment,
+  );
+  const archiveOf = (flag: keyof typeof urls): ArchiveConfig | undefined => {
+    const url = urls[flag];
     if (url === '') return undefined;
     try {
       return {
         url,
-        location: parseLocation(url, variables),
+        location: parseLocation(url, { ...environment, ...credentials?.variables }),
         keyFile: flags.value('backup-key-file') as string,
         ...(clusterFile && { clusterFile }),
+        ...(credentials?.problem && { credentialsProblem: credentials.problem }),
       };
     } catch (error) {
       if (!(error instanceof LocationError)) throw error;
       return fail(`--${flag} ${error.message}`);
     }
   };
-  const backup = archiveOf('backup-url', clusterFile?.current.backupUrl);
+  const backup = archiveOf('backup-url');
   if (backup?.keyFile === '' && clusterFile === undefined) refuseLostKey(flags, environment);
   return {
     backup: backup && { ...backup, ...readSettings(flags) },

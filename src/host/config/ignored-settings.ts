@@ -54,9 +54,13 @@ function emptySetting(flags: ResolvedFlags, environment: Environment, name: stri
 }
 
 function backupNotes({ backup, restore }: Config, flags: ResolvedFlags): ConfigNote[] {
-  return (backup ?? restore) === undefined
-    ? notesFor(flags, ['backup-key-file'], 'there is no --backup-url')
-    : [];
+  const archive = backup ?? restore;
+  if (archive === undefined)
+    return notesFor(flags, ['backup-key-file', 'backup-credentials'], 'there is no --backup-url');
+  const problem = archive.credentialsProblem;
+  return problem === undefined
+    ? []
+    : [{ level: 'warn', message: 'the credentials file may be misread', fields: { problem } }];
 }
 
 interface Side {

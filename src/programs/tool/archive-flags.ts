@@ -92,7 +92,7 @@ export async function withArchive<T>(
   };
   try {
     const credentials = given.isGiven('backup-credentials')
-      ? useBackupCredentials(given.text('backup-credentials'))
+      ? useBackupCredentials({ path: given.text('backup-credentials'), urls: [url], environment })
       : {};
     archive = await openArchive(parseLocation(url, { ...environment, ...credentials }), keyFile ?? '', {
       onRetry,

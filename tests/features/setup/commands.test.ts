@@ -27,6 +27,8 @@ test('a mistake gets its cause, and changes nothing', async (t) => {
   const file = `--cluster-file=${a.file}`;
   const notes = join(a.folder, 'notes');
   writeFileSync(notes, 'nothing\n');
+  const unclear = join(a.folder, 'aws.env');
+  writeFileSync(unclear, 'AWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY=secret;\n');
   await eventually(() => output('quoinutl', [file, 'backup', 'verify']));
   const mistakes: [RegExp, 'init' | 'join', ...string[]][] = [
     [/--address must be the IP address or the name of one host/, 'init', '--address=0.0.0.0'],
@@ -34,6 +36,7 @@ test('a mistake gets its cause, and changes nothing', async (t) => {
     [/holds a backup, so this would be a second cluster/, 'init', backup],
     [/the backup cannot be written/, 'init', `--backup-url=${notes}/below`],
     [/must have lines such as AWS_ACCESS_KEY_ID/, 'init', `--backup-credentials=${notes}`],
+    [/line 2 of \S+ ends with ";"/, 'join', file, `--backup-credentials=${unclear}`],
     [/--cluster-file needs --restore-from/, 'init', file],
     [/EADDRINUSE.*Stop what listens there/, 'init', `--address=${a.address}`],
     [/is not a cluster file/, 'join', `--cluster-file=${notes}`],
@@ -77,6 +80,15 @@ test('a repetition tries the backup, and makes the member use credentials that c
   writeFileSync(credentials, 'AWS_ACCESS_KEY_ID=other\n');
   assert.equal((await run('quoin', [...words, `--backup-credentials=${credentials}`])).code, 1);
   assert.equal(readFileSync(join(a.folder, 'etc/backup.env'), 'utf8'), 'AWS_ACCESS_KEY_ID=id\n');
+
+  // An earlier release has accepted this file, so the member starts with it.
+  rmSync(archive);
+  appendFileSync(join(a.folder, 'etc/backup.env'), 'AWS_SECRET_ACCESS_KEY=hidden;\n');
+  await a.start().voters('a');
+  await a.logs(/the credentials file may be misread.*line 2 of \S+backup\.env ends with/);
+  assert.doesNotMatch(a.log, /hidden/);
+  const { stdout } = await run('quoinctl', [`--cluster-file=${a.file}`, 'doctor']);
+  assert.match(stdout, /--backup-credentials has a line that may be misread/);
 });
 
 test('an interrupted restore claims no data that it has not created, and blocks no other command', async (t) => {

@@ -352,6 +352,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '备份归档未加密',
     '能读取归档的人可以得到所有值、密码哈希和近期的登录令牌。如需加密，请用 --backup-key-file 和一个空的 --backup-url 位置启动每个成员。使用 --config-file 时，请把两项都写在该文件中。',
   ],
+  'backup-credentials': [
+    '--backup-credentials 文件中有一行可能被误读',
+    '备份可能使用了错误的密钥或服务器，恢复命令也会拒绝该文件。成员启动时会在日志中给出行号。请修正该文件，然后重启成员。',
+  ],
   'backup-clock': [
     '成员的时钟发生过跳变，或与上一个上传成员、存储桶的时钟不一致',
     '恢复到时钟出错期间的时间点可能会被拒绝，按修订号恢复不受影响。请检查主机的时间同步。',

@@ -86,6 +86,15 @@ const NOTICES: Record<string, Omit<Finding, 'subjects' | 'commands'>> = {
     remedy:
       'The member logs the cause in a line that contains "skipped the verification". Double the memory of the members, or run "quoinutl backup verify" on another host.',
   },
+  credentials_unclear: {
+    severity: 'warning',
+    code: 'backup-credentials',
+    problem: 'the file of --backup-credentials has a line that may be misread',
+    reason:
+      'The backup may use the wrong keys or the wrong server, and the commands that restore it refuse this file.',
+    remedy:
+      'At its start, the member logs the number of that line with "the credentials file may be misread". Correct the file, and restart the member.',
+  },
   clock_suspect: {
     severity: 'warning',
     code: 'backup-clock',

@@ -71,7 +71,7 @@ export async function openBackup(
 export function writeBackupMetrics(
   out: Exposition,
   status: BackupStatus,
-  { intervalMs, keyFile, clusterFile }: NonNullable<BackupConfig['backup']>,
+  { intervalMs, keyFile, clusterFile, credentialsProblem }: NonNullable<BackupConfig['backup']>,
 ): void {
   const gauge = (name: string, help: string, value: number | boolean): void =>
     out.gauge(`quoin_backup_${name}`, help, Number(value));
@@ -85,6 +85,11 @@ export function writeBackupMetrics(
   );
   gauge('interval_seconds', 'How often new changes are uploaded.', intervalMs / 1000);
   gauge('encrypted', 'Whether this member encrypts what it uploads.', Boolean(keyFile || clusterFile));
+  gauge(
+    'credentials_unclear',
+    'Whether the file of --backup-credentials has a line that may be misread.',
+    credentialsProblem !== undefined,
+  );
   gauge('uploader', 'Whether this member is the one that uploads.', status.isUploader);
   gauge('failing', "Whether this member's last attempt at a backup task has failed.", status.errors.size > 0);
   const { restoreFault, isRestorable } = status;

@@ -62,7 +62,7 @@ export async function tryBackup(file: ClusterFile, { service }: Host): Promise<b
     const user = service === undefined ? '' : ' by the user quoin';
     const remedy =
       location.kind === 's3'
-        ? 'Check the URL and --backup-credentials, which takes one variable on each line, and quotes around a value with "#"'
+        ? 'Check the URL and --backup-credentials'
         : 'Check that the directory is writable';
     throw new CommandError(`the backup cannot be written${user}: ${error.message}. ${remedy}`);
   });

@@ -249,11 +249,12 @@ export class Host {
     return this.#given.text('backup-key-file') || this.#presentSetting('backup-key-file');
   }
 
-  /** Gives this process the bucket's credentials that the member will have. */
-  useCredentials(): void {
+  /** Gives this process the bucket's credentials that the member will have, for the archives at `urls`. */
+  useCredentials(...urls: string[]): void {
     if (this.service !== undefined) this.service.useEnvironment();
     const path = this.#given.text('backup-credentials') || this.#memberCredentials;
-    if (path !== undefined) useBackupCredentials(path, this.#credentials);
+    if (path !== undefined)
+      useBackupCredentials({ path, content: this.#credentials, urls, environment: process.env });
   }
 
   /** The settings that do not depend on files of the configuration directory. */

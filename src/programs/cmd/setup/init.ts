@@ -48,8 +48,11 @@ function absoluteUrl(url: string, flag: string): string {
   return location.kind === 'folder' ? location.path : url.trim();
 }
 
+const backupUrlOf = (given: Arguments, old: ClusterFile | undefined): string | undefined =>
+  given.isGiven('backup-url') ? given.text('backup-url') : old?.backupUrl;
+
 function newFileOf(given: Arguments, host: Host, old: ClusterFile | undefined): ClusterFile {
-  const url = given.isGiven('backup-url') ? given.text('backup-url') : old?.backupUrl;
+  const url = backupUrlOf(given, old);
   const places = {
     endpoints: host.clientUrls,
     peerUrls: [host.peerUrl],
@@ -280,7 +283,7 @@ export async function init(given: Arguments): Promise<void> {
     throw new ToolFlagError('--new-secret needs the old --cluster-file');
   const old = given.isGiven('cluster-file') ? readClusterFile(given.text('cluster-file')) : undefined;
   const host = await Host.find(given);
-  host.useCredentials();
+  host.useCredentials(backupUrlOf(given, old) ?? '', given.text('restore-from'));
   const file = await create(given, host, old);
   if ((await startMember(file, host)) !== undefined)
     console.log(`The member ${host.name} serves at ${host.clientUrls.join(', ')}.`);

@@ -91,7 +91,7 @@ async function prepare(given: Arguments, file: ClusterFile, host: Host): Promise
   const voters = others.filter(({ isLearner }) => !isLearner).length + 1;
   const isListed = others.length < found.view.cluster.members.length;
   if (host.hasData && !isListed) throw host.setAside('this member has been removed from the cluster', file);
-  host.useCredentials();
+  host.useCredentials(file.backupUrl ?? '');
   await tryBackup(file, host);
   const markPath = joinPath(host.dataDir, JOIN_MARK_NAME);
   const isNameTaken = others.some(({ name }) => name === host.name);
