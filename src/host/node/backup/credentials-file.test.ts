@@ -53,6 +53,7 @@ test('an unclear line is refused by its number, and is not shown', () => {
     ['AWS_SECRET_ACCESS_KEY=hidden\\', /backslash/],
     ['AWS_SECRET_ACCESS_KEY: hidden', /NAME=VALUE/],
     ['secret_access_key = hidden', /name for a key/],
+    ['REGION=hidden', /Name it AWS_REGION/],
     ['role_arn = hidden', /only in a profile/],
     ...['AWS_ENDPOINT', 'AWS_ENDPOINTS', 'S3_ENDPOINT', 'AWS_S3_ENDPOINT_URL', 'endpoint'].map(
       (name): [string, RegExp] => [`${name}=https://hidden`, /Name it AWS_ENDPOINT_URL/],

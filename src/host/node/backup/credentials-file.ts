@@ -28,7 +28,8 @@ const PROFILE_SETTING = /^(ROLE_ARN|CREDENTIAL_PROCESS|SSO_\w+|CA_BUNDLE|USE_(FI
 
 const ASSIGNMENT = /^(?:export\s+)?([\w.-]+)\s*=(.*)$/s;
 /** A comment begins only after white space. */
-const VALUE = /^(?:\s*'(?<literal>[^']*)'|\s*"(?<quoted>[^"]*)"|\s*(?<word>(?<!\s)#\S*|[^\s#]\S*)|)(?<rest>.*)$/s;
+const VALUE =
+  /^(?:\s*'(?<literal>[^']*)'|\s*"(?<quoted>[^"]*)"|\s*(?<word>(?<!\s)#\S*|[^\s#]\S*)|)(?<rest>.*)$/s;
 const QUOTE_IT = 'If that belongs to the value, put the value in single quotes';
 
 const variableOf = (name: string): string =>
@@ -74,14 +75,14 @@ function readLines(text: string) {
   return { found, problems };
 }
 
-function hasEndpoint(urls: readonly string[], variables: Environment): boolean {
-  if (variables['AWS_ENDPOINT_URL_S3'] || variables['AWS_ENDPOINT_URL']) return true;
+/** True if the variables give the setting, or else the URL of every bucket does. */
+function isSet(setting: 'endpoint' | 'region', urls: readonly string[], variables: Environment): boolean {
   try {
-    const buckets = urls
-      .filter(Boolean)
-      .map((url) => parseLocation(url, variables))
-      .filter((each) => each.kind === 's3');
-    return buckets.length > 0 && buckets.every(({ endpoint }) => endpoint !== undefined);
+    const locations = urls.filter(Boolean).map((url) => parseLocation(url, variables));
+    const buckets = locations.some(({ kind }) => kind === 's3')
+      ? locations
+      : [parseLocation('s3://any', variables)];
+    return buckets.every((each) => each.kind !== 's3' || each[setting] !== undefined);
   } catch (error) {
     // The caller reports the wrong URL, with the name of its flag.
     if (error instanceof LocationError) return true;
@@ -91,7 +92,10 @@ function hasEndpoint(urls: readonly string[], variables: Environment): boolean {
 
 /** Without these settings, requests would go to another server or have another identity than the file's author expects. */
 function problemOfName(name: string, variables: Environment, use: CredentialsUse): string | undefined {
-  if (OTHER_ENDPOINT_NAME.test(name) && !hasEndpoint(use.urls, { ...use.environment, ...variables }))
+  const all = { ...use.environment, ...variables };
+  if (/^(S3_)?REGION$/.test(name) && !isSet('region', use.urls, all))
+    return "has another program's name for the region, and no region is set. Name it AWS_REGION";
+  if (OTHER_ENDPOINT_NAME.test(name) && !isSet('endpoint', use.urls, all))
     return "has another program's name for the endpoint, and no endpoint is set. Name it AWS_ENDPOINT_URL";
   if (OTHER_KEY_NAME.test(name) && !(variables['AWS_ACCESS_KEY_ID'] && variables['AWS_SECRET_ACCESS_KEY']))
     return /^AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY)$/.test(name)
