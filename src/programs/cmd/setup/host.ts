@@ -25,6 +25,7 @@ import {
 } from '../../../host/cluster-file/index.ts';
 import { parseConfigFile } from '../../../host/config/config-file.ts';
 import { clearRestore, removeRestoreFolders, restoreFolder } from '../../../host/data-dir/backup/folders.ts';
+import { contentsOf } from '../../../host/data-dir/takeover/contents.ts';
 import { layoutOf } from '../../../host/data-dir/takeover/layout.ts';
 import { useBackupCredentials } from '../../../host/node/backup/credentials-file.ts';
 import { publish, publishContent, syncParents } from '../../../host/node/fs/publish.ts';
@@ -192,6 +193,12 @@ export class Host {
 
   /** Refuses to replace data, or any files but those of the cluster from which `file` descends. */
   refuseOccupied(file: ClusterFile | undefined): void {
+    const etcdDir = this.#occupied.find((path) => contentsOf(layoutOf(path)) === 'etcd');
+    if (etcdDir !== undefined) {
+      throw new CommandError(
+        `${etcdDir} has the data of etcd, and nothing was changed. To move that cluster, save a snapshot with "etcdctl snapshot save FILE", stop etcd, and run "quoin init --restore-from FILE --restore-bump-revision=0" on one host and "quoin join" on the others. Give each another --data-dir`,
+      );
+    }
     const problem =
       this.#occupied.map((path) => `${path} already has the data of a member`)[0] ??
       this.#foreignFiles(file)?.problem;
