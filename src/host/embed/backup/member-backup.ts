@@ -68,10 +68,23 @@ export async function openBackup(
   };
 }
 
+function writeSettings(
+  gauge: (name: string, help: string, value: number | boolean) => void,
+  { intervalMs, keyFile, clusterFile, credentialsProblem }: NonNullable<BackupConfig['backup']>,
+): void {
+  gauge('interval_seconds', 'How often new changes are uploaded.', intervalMs / 1000);
+  gauge('encrypted', 'Whether this member encrypts what it uploads.', Boolean(keyFile || clusterFile));
+  gauge(
+    'credentials_unclear',
+    'Whether the file of --backup-credentials has a line that may be misread.',
+    credentialsProblem !== undefined,
+  );
+}
+
 export function writeBackupMetrics(
   out: Exposition,
   status: BackupStatus,
-  { intervalMs, keyFile, clusterFile, credentialsProblem }: NonNullable<BackupConfig['backup']>,
+  config: NonNullable<BackupConfig['backup']>,
 ): void {
   const gauge = (name: string, help: string, value: number | boolean): void =>
     out.gauge(`quoin_backup_${name}`, help, Number(value));
@@ -83,13 +96,7 @@ export function writeBackupMetrics(
     'Seconds since the latest time up to which this member knows that all changes are uploaded. Use the lowest value among the members, and also check quoin_backup_unrestorable.',
     lagSeconds,
   );
-  gauge('interval_seconds', 'How often new changes are uploaded.', intervalMs / 1000);
-  gauge('encrypted', 'Whether this member encrypts what it uploads.', Boolean(keyFile || clusterFile));
-  gauge(
-    'credentials_unclear',
-    'Whether the file of --backup-credentials has a line that may be misread.',
-    credentialsProblem !== undefined,
-  );
+  writeSettings(gauge, config);
   gauge('uploader', 'Whether this member is the one that uploads.', status.isUploader);
   gauge('failing', "Whether this member's last attempt at a backup task has failed.", status.errors.size > 0);
   const { restoreFault, isRestorable } = status;
