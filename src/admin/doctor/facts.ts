@@ -1,11 +1,11 @@
 /** The facts about a cluster. The checks are functions of them. */
 import type { FailureKind } from '../../base/platform/index.ts';
 import type { MemberCondition, MemberReport, SlowRequest, StatusResponse } from '../../rpc/wire/index.ts';
-import type { Metrics } from './metrics/metrics.ts';
+import { Metrics } from './metrics/metrics.ts';
 
 export interface Facts {
   readonly nowMs: number;
-  /** In the order of `--endpoints`. */
+  /** In the order of `--endpoints`. Load balancers that the members advertise may follow. */
   readonly endpoints: readonly EndpointFacts[];
   /** As the cluster lists them. */
   readonly members: readonly MemberFacts[];
@@ -67,6 +67,10 @@ export interface MemberFacts {
   readonly condition?: MemberCondition | undefined;
   /** The flags on its command line; undefined if it does not report them. */
   readonly flags: ReadonlyMap<string, string> | undefined;
+  /** The settings in its report. */
+  readonly settings?: ReadonlyMap<string, string>;
+  /** True if only a load balancer leads to it, so that all its facts are from its report. */
+  readonly isRelayed?: boolean;
   /** A linearizable read through it, if one was tried. */
   readonly read?: ReadFacts | undefined;
   readonly hash: HashFacts | undefined;
@@ -94,11 +98,24 @@ export interface CertificateFacts {
   readonly untilMs: number;
 }
 
+/** Release 0.10 reports no list, and only root gets one. But the status and the metrics have a part of it. */
+export function reportedSettings({
+  settings = [],
+  status,
+  metrics,
+}: MemberReport): ReadonlyMap<string, string> {
+  if (settings.length > 0)
+    return new Map(settings.map((each) => each.split(/=(.*)/s, 2) as [string, string]));
+  const samples = new Metrics(metrics).samples('quoin_setting_info');
+  const found = new Map(samples.map(({ labels }) => [labels['flag']!, labels['value']!]));
+  return status?.dbSizeQuota ? found.set('quota-backend-bytes', String(status.dbSizeQuota)) : found;
+}
+
 /** The facts that only the inspection service has. `relayed` is the condition of a member that gives no report. */
 export function reportedFacts(
   report: MemberReport | undefined,
   relayed: MemberCondition | undefined,
-): Pick<MemberFacts, 'actions' | 'slowRequests' | 'seenByPeer' | 'condition'> {
+): Pick<MemberFacts, 'actions' | 'slowRequests' | 'seenByPeer' | 'condition' | 'settings'> {
   if (report === undefined) return relayed === undefined ? {} : { condition: relayed };
   const actions = report.actions.map(({ action, reason, wallTimeMs }) => ({
     action,
@@ -106,7 +123,13 @@ export function reportedFacts(
     message: reason,
   }));
   const { slowRequests, serving, condition } = report;
-  return { actions, slowRequests, seenByPeer: serving ? 'running' : 'starting', condition };
+  return {
+    actions,
+    slowRequests,
+    seenByPeer: serving ? 'running' : 'starting',
+    condition,
+    settings: reportedSettings(report),
+  };
 }
 
 /** Undefined for etcd, and for a member that is down. Another process may have taken its address. */

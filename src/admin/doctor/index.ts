@@ -6,6 +6,7 @@
  * Start with `diagnose.ts`, which runs the checks in `checks/`. `commands.ts` builds the command lines of the remedies.
  */
 export { type RecentAction, recentActions } from './actions.ts';
+export { currentEndpoints, isBalancer } from './balancers.ts';
 export { restoreFaultOf } from './checks/backup.ts';
 export { checkCertificateDemands, mayHideCertificateDemand } from './checks/certificate-demands.ts';
 export { checkStalls, isDiskStalled, recentSyncSeconds, repairShortage } from './checks/disks.ts';
@@ -38,6 +39,7 @@ export {
   type ReadFacts,
   releaseOf,
   reportedFacts,
+  reportedSettings,
   shownPriorityOf,
   uptimeOf,
   votersOf,

@@ -19,6 +19,8 @@ export interface FlagSpec {
    */
   readonly status: 'works' | 'accepted' | 'legacy' | 'retired';
   readonly oneOf?: readonly string[];
+  /** True for a list to which a repeated flag adds. Otherwise the last one counts, as in etcd. */
+  readonly isRepeatable?: boolean;
 }
 
 /** A parsed value: text for string, a boolean, a number (duration: milliseconds), or the items of a comma list. */
@@ -165,7 +167,10 @@ export function parseFlags(specs: ReadonlyMap<string, FlagSpec>, argv: readonly 
     else if (spec.kind === 'bool' || spec.status === 'legacy') text = 'true';
     else if (at < argv.length) text = argv[at++]!;
     else throw new FlagError(`flag needs an argument: -${name}`);
-    given.set(name, parseFlagValue(spec, text));
+    given.set(
+      name,
+      parseFlagValue(spec, spec.isRepeatable ? [given.get(name) ?? [], text].flat().join() : text),
+    );
   }
   return { given, rest: argv.slice(at), help: false };
 }

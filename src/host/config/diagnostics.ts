@@ -1,15 +1,15 @@
 /** The flags for metrics, traces, profiles and the audit log. */
 import type { TracingOptions } from '../tracing/index.ts';
 import { type AuditConfig, readAudit } from './audit.ts';
-import { comparedSettings } from './compared-settings.ts';
 import { ConfigError } from './config-error.ts';
 import type { ResolvedFlags } from './resolved-flags.ts';
+import { sharedSettings } from './shared-settings.ts';
 
 export interface DiagnosticsConfig {
   /** Times calls, too. */
   readonly hasExtensiveMetrics: boolean;
-  /** Published as a metric, for `doctor`. */
-  readonly comparedSettings: Readonly<Record<string, string>>;
+  /** Reported for `join` and `doctor`. */
+  readonly sharedSettings: ReadonlyMap<string, string>;
   /** Undefined if tracing is off. */
   readonly tracing: TracingOptions | undefined;
   /** Undefined if the audit log is off. */
@@ -21,7 +21,7 @@ export interface DiagnosticsConfig {
 export function readDiagnostics(flags: ResolvedFlags): DiagnosticsConfig {
   return {
     hasExtensiveMetrics: flags.value('metrics') === 'extensive',
-    comparedSettings: comparedSettings(flags),
+    sharedSettings: sharedSettings(flags),
     tracing: readTracing(flags),
     audit: readAudit(flags),
     enablePprof: flags.value('enable-pprof') === true || flags.value('log-level') === 'debug',

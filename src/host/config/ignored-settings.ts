@@ -97,6 +97,9 @@ function tlsNotes(config: Config, flags: ResolvedFlags): ConfigNote[] {
   return [
     ...sideNotes(flags, { prefix: '', checks: CLIENT_CHECKS, settings: clientTls, urls: clientUrls }),
     ...sideNotes(flags, { prefix: 'peer-', checks: PEER_CHECKS, settings: peerTls, urls: listenPeerUrls }),
+    ...(clientTls.issuer
+      ? []
+      : notesFor(flags, ['tls-san'], 'the certificate for clients is not from --cluster-file')),
     ...(usesTls ? [] : notesFor(flags, TLS_CHOICES, 'no URL uses TLS')),
     ...registry
       .filter((url) => !isSecure(url))

@@ -51,6 +51,7 @@ import {
 import { type RootConfig, readRootConfig } from './root-password.ts';
 import { type ShownSettings, shownSettings } from './shown-settings.ts';
 import { checkCertificateDemands, checkSecureUrls, readTls, type TlsConfig } from './tls.ts';
+import { parseTlsSan } from './tls-san.ts';
 import { UrlError } from './urls.ts';
 import { AS_FLAG, AS_KEY, wantedForm } from './wanted-form.ts';
 
@@ -62,6 +63,8 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly name: string;
   /** It holds the secret, and must never be shown. */
   readonly clusterFile: HeldFile | undefined;
+  /** Further names for the certificates of the cluster file. */
+  readonly tlsSan: readonly string[];
   readonly dataDir: string;
   /** '' for `<data-dir>/member/wal`. */
   readonly walDir: string;
@@ -227,7 +230,7 @@ function readDefragmentation(
   };
 }
 
-type CommonConfig = Omit<ServerConfig, keyof BackupConfig | keyof RootConfig | 'clusterFile'>;
+type CommonConfig = Omit<ServerConfig, keyof BackupConfig | keyof RootConfig | 'clusterFile' | 'tlsSan'>;
 
 function toConfig(flags: ResolvedFlags, file: ClusterFile | undefined): CommonConfig {
   const text = (name: string): string => flags.value(name) as string;
@@ -373,6 +376,7 @@ export function readServerConfig(
       ...toConfig(flags, clusterFile?.current),
       ...readBackup(flags, environment, clusterFile),
       clusterFile,
+      tlsSan: parseTlsSan(flags.value('tls-san') as readonly string[]),
     };
     checkCertificateDemands(common, common.restore?.isStandby === true);
     const { notes: passwordNotes, ...root } = readRootConfig(flags, environment, parsed.given, clusterFile);

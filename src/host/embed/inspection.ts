@@ -49,6 +49,7 @@ export function openInspection(
   { context, member, backend, network, watchable }: OpenMember,
   writeMetrics: (out: Exposition) => void,
   { actions, peerTls, routes, consoleUrl, closing, fatal, condition, refreshHost }: InspectionSetup,
+  sharedSettings: ReadonlyMap<string, string>,
 ): OpenInspection {
   const http = routes.follow(peerCaller(peerTls));
   closing.add(() => http.close());
@@ -59,7 +60,8 @@ export function openInspection(
     member,
     userOf: (call) => knownUser(context, call),
   });
-  const reported = { context, backend, actions, condition, writeMetrics, processMetrics };
+  const settings = [...sharedSettings].map(([name, value]) => `${name}=${value}`);
+  const reported = { settings, context, backend, actions, condition, writeMetrics, processMetrics };
   const ownReport = () => memberReport({ ...reported, slowRequests: slowRequests.recent });
   const view = new ClusterView({ member, network, http, ownReport, refreshHost });
   const members = () => view.members();

@@ -22,6 +22,7 @@ import { CallCounters } from '../../rpc/transport/index.ts';
 import { API_VERSION } from '../../rpc/wire/index.ts';
 import { shownCommandLine } from '../config/secrets.ts';
 import type { ServerConfig } from '../config/server-config.ts';
+import { PUBLIC_SETTINGS } from '../config/shared-settings.ts';
 import { gzip } from '../node/gzip.ts';
 import { AnonymousMemory } from '../node/runtime/anonymous-memory.ts';
 import { fileDescriptorLimit, RuntimeMetrics } from '../node/runtime/runtime-metrics.ts';
@@ -42,7 +43,7 @@ export interface Monitoring {
 export function openMonitoring(
   open: OpenMember,
   { actions, condition, host, refreshHost, backup, audit, closing }: InspectionSetup,
-  config: Pick<ServerConfig, 'hasExtensiveMetrics' | 'featureGates' | 'autoCompaction' | 'comparedSettings'>,
+  config: Pick<ServerConfig, 'hasExtensiveMetrics' | 'featureGates' | 'autoCompaction' | 'sharedSettings'>,
 ): Monitoring {
   const { hasExtensiveMetrics, featureGates } = config;
   const { member, backend, watchable, network, wal, context, services, watchTimes } = open;
@@ -61,7 +62,7 @@ export function openMonitoring(
     version: API_VERSION,
     featureGates,
     hasAutoCompaction: config.autoCompaction !== undefined,
-    settings: Object.entries(config.comparedSettings).map(([flag, value]) => ({ flag, value })),
+    settings: PUBLIC_SETTINGS.map((flag) => ({ flag, value: config.sharedSettings.get(flag)! })),
   };
   const runtime = new RuntimeMetrics();
   const anonymous = new AnonymousMemory();

@@ -100,7 +100,7 @@ interface Api {
 
 function openApi(config: ServerConfig, open: OpenMember, setup: InspectionSetup): Api {
   const monitoring = openMonitoring(open, setup, config);
-  const inspection = openInspection(open, monitoring.writeMetrics, setup);
+  const inspection = openInspection(open, monitoring.writeMetrics, setup, config.sharedSettings);
   const { context } = open;
   const { audit } = setup;
   const all = new Map([...open.services, ...inspection.methods]);

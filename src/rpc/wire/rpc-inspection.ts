@@ -62,6 +62,8 @@ export interface MemberReport {
   readonly condition?: MemberCondition | undefined;
   /** A sample of its recent slow requests, oldest first. A caller without the root role gets only its own. */
   readonly slowRequests?: readonly SlowRequest[];
+  /** The settings that members should share, as `NAME=VALUE`. Empty for an older Quoin, and without the root role. */
+  readonly settings?: readonly string[];
 }
 export const MemberReport: MessageType<MemberReport> = new MessageType('quoinpb.MemberReport', {
   status: message(1, () => StatusResponse),
@@ -73,6 +75,7 @@ export const MemberReport: MessageType<MemberReport> = new MessageType('quoinpb.
   followers: repeated(message(7, () => FollowerProgress)),
   condition: message(8, () => MemberCondition),
   slowRequests: repeated(message(9, () => SlowRequest, 'slow_requests')),
+  settings: repeated(string(10)),
 });
 
 export interface AutomaticAction {

@@ -32,6 +32,7 @@ test('a mistake gets its cause, and changes nothing', async (t) => {
   await eventually(() => output('quoinutl', [file, 'backup', 'verify']));
   const mistakes: [RegExp, 'init' | 'join', ...string[]][] = [
     [/--address must be the IP address or the name of one host/, 'init', '--address=0.0.0.0'],
+    [/--tls-san must be a name or an IP address/, 'init', '--tls-san=lb.example:2379'],
     [/--backup-url is empty/, 'init', '--backup-url='],
     [/holds a backup, so this would be a second cluster/, 'init', backup],
     [/the backup cannot be written/, 'init', `--backup-url=${notes}/below`],
@@ -55,6 +56,7 @@ test('a mistake gets its cause, and changes nothing', async (t) => {
     await a.refusal('init', backup, `--address=${a.address}`, '--address=localhost'),
     /lacks the address/,
   );
+  assert.match(await a.refusal('init', backup, '--tls-san=lb.example'), /lacks the name lb.example/);
   assert.match(
     await a.refusal('init', backup, `--data-dir=${b.dataDir}`),
     /already has the data of a member/,
@@ -206,8 +208,10 @@ test('a restore waits for the old cluster to end, keeps or replaces the secret, 
     /has another token/,
   );
   rmSync(c.dataDir, { recursive: true });
-  await c.join(n);
-  await n.voters('cn');
+  appendFileSync(c.config, '# Mine.\nmax-txn-ops: 77\n');
+  await c.join(n, '--name=d');
+  assert.match(readFileSync(c.config, 'utf8'), /^name: d$.*^# Mine.\nmax-txn-ops: 77$/ms);
+  await n.voters('dn');
   await eventually(async () => assert.match(await list(), /continues revision 2/));
 
   await Promise.all([n.kill(), c.kill()]);

@@ -31,6 +31,7 @@ export class SetupHost {
   readonly folder = tempDir('host');
   readonly dataDir = join(this.folder, 'data');
   readonly file = join(this.folder, 'etc/cluster.quoin');
+  readonly config = join(this.folder, 'etc/quoin.yml');
   readonly address: string;
   log = '';
   process: ChildProcess | undefined;
@@ -79,7 +80,7 @@ export class SetupHost {
   }
 
   start(): this {
-    const config = join(this.folder, 'etc/quoin.yml');
+    const { config } = this;
     if (!readFileSync(config, 'utf8').includes(FAST)) appendFileSync(config, FAST);
     this.log = '';
     this.process = spawn(join(REPOSITORY_ROOT, 'bin/quoin'), [`--config-file=${config}`], {

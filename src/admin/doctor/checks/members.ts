@@ -1,5 +1,6 @@
 /** Reports members that were never started, do not respond, or advertise wrong URLs. */
 import { shellWord } from '../../../base/stdx/index.ts';
+import { isBalancer } from '../balancers.ts';
 import { addition, replacement, throughSoundMembers } from '../commands.ts';
 import { isKnownDown, mayBeCutOff } from '../evidence.ts';
 import type { EndpointFacts, Facts, MemberFacts } from '../facts.ts';
@@ -34,7 +35,7 @@ export function checkMembers(facts: Facts): Finding[] {
       member.status === undefined && member.endpoints.some(({ state }) => state === 'refused');
     if (isRefused || !isAlive(facts, member)) return [down(facts, member)];
     if (isOutside && inside.includes(member)) return [];
-    return [...wrongUrls(member), ...loopbackUrls(facts, member)];
+    return [...wrongUrls(facts, member), ...loopbackUrls(facts, member)];
   });
   return isOutside ? [...findings, internalNames(inside)] : findings;
 }
@@ -76,7 +77,11 @@ function internalNames(members: readonly MemberFacts[]): Finding {
 
 /** Endpoints that belong to no member that is known. */
 export function checkEndpoints(facts: Facts): Finding[] {
-  const known = new Set(facts.members.flatMap(({ endpoints }) => endpoints));
+  const known = new Set(
+    facts.members
+      .flatMap(({ endpoints }) => endpoints)
+      .filter(({ endpoint }) => !isBalancer(facts.members, endpoint)),
+  );
   const lost = facts.endpoints.filter((each) => each.status === undefined && !known.has(each));
   const findings = lost
     .filter(({ state }) => state !== 'leaderless')
@@ -150,7 +155,11 @@ function skipped(member: MemberFacts): Finding {
 }
 
 function unreachable({ members }: Facts, { endpoint, state, problem }: EndpointFacts): Finding {
-  const isStranger = members.length > 0 && state === 'closed';
+  const isShared = isBalancer(members, endpoint);
+  const isStranger = members.length > 0 && state === 'closed' && !isShared;
+  const remedy = isShared
+    ? 'Several members advertise it. Check the load balancer there, which should use /readyz as its health check.'
+    : REMEDIES[state as keyof typeof REMEDIES];
   return {
     severity: 'error',
     code: 'endpoint-unreachable',
@@ -159,7 +168,7 @@ function unreachable({ members }: Facts, { endpoint, state, problem }: EndpointF
     reason: 'Clients that use this endpoint cannot connect to it.',
     remedy: isStranger
       ? 'Start the member, or remove it from --endpoints. This command lists the current members:'
-      : REMEDIES[state as keyof typeof REMEDIES],
+      : remedy,
     commands: isStranger ? ['member list'] : [],
   };
 }
@@ -232,8 +241,9 @@ function down(facts: Facts, member: MemberFacts): Finding {
 }
 
 /** The member is alive, so if it does not respond at a URL, either the URL or the route to it is wrong. */
-function wrongUrls(member: MemberFacts): Finding[] {
+function wrongUrls({ members }: Facts, member: MemberFacts): Finding[] {
   return advertisedEndpoints(member).flatMap(({ endpoint, status, problem, condition }) => {
+    if (isBalancer(members, endpoint)) return [];
     // A member of another cluster incarnation is at its address, but refuses this cluster's credentials.
     if (status === undefined && condition?.memberId === member.id.toString(16)) return [];
     if (status?.header?.memberId === member.id) return [];

@@ -5,7 +5,7 @@ import { type Facts, type MemberFacts, nameOf } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 import { quotaOf } from '../quota.ts';
 
-/** Flags that the members should share, with their defaults. */
+/** The flags that are also compared with etcd's, with their defaults. Quoin's reports have more. */
 const SHARED: Readonly<Record<string, string>> = {
   'heartbeat-interval': '100',
   'election-timeout': '1000',
@@ -16,6 +16,8 @@ const SHARED: Readonly<Record<string, string>> = {
   'auth-token': 'simple',
   'client-cert-auth': 'false',
 };
+/** These have findings of their own. */
+const COMPARED_ELSEWHERE = ['quota-backend-bytes', 'audit-log'];
 /** A member records one average for each peer every 30 seconds, and the first includes the handshakes. */
 const ROUND_TRIPS_MIN = 6;
 
@@ -44,9 +46,11 @@ function quotas({ members }: Facts): Finding[] {
  * A member's effective setting. etcd shows only its command line, which tells nothing if it is
  * configured by a file or by environment variables.
  */
-export function settingOf({ metrics, flags }: MemberFacts, name: string): string | undefined {
-  const reported = metrics?.samples('quoin_setting_info', { flag: name })[0]?.labels['value'];
-  if (reported !== undefined || flags === undefined || flags.has('config-file')) return reported;
+export function settingOf({ settings, metrics, flags }: MemberFacts, name: string): string | undefined {
+  const reported =
+    settings?.get(name) ?? metrics?.samples('quoin_setting_info', { flag: name })[0]?.labels['value'];
+  if (reported !== undefined || !(name in SHARED) || flags === undefined || flags.has('config-file'))
+    return reported;
   return flags.get(name) ?? (flags.size > 1 ? SHARED[name] : undefined);
 }
 
@@ -55,10 +59,12 @@ export function showsSettings(member: MemberFacts): boolean {
 }
 
 function flags({ members }: Facts): Finding[] {
-  return Object.keys(SHARED).flatMap((name) => {
+  const reported = members.flatMap(({ settings }) => [...(settings?.keys() ?? [])]);
+  const names = new Set([...Object.keys(SHARED), ...reported]).difference(new Set(COMPARED_ELSEWHERE));
+  return [...names].flatMap((name) => {
     const told = members.filter((member) => settingOf(member, name) !== undefined);
     if (new Set(told.map((member) => meaningOf(member, name))).size < 2) return [];
-    const shown = told.map((member) => `${nameOf(member)}: ${settingOf(member, name)}`);
+    const shown = told.map((member) => `${nameOf(member)}: ${settingOf(member, name) || 'not set'}`);
     return [
       {
         severity: 'warning',

@@ -205,6 +205,13 @@ const ROWS: readonly Row[] = [
     "File with the cluster's secret, as quoin init and quoin join write it. The member derives its certificates, the root password and the backup's key from it, unless other settings give them. Quoin only.",
   ],
   [
+    'tls-san',
+    'list',
+    '',
+    'works',
+    'Further names and IP addresses for the certificates of --cluster-file, such as that of a load balancer. They are not advertised. The flag may be repeated. Quoin only.',
+  ],
+  [
     'root-password-file',
     'string',
     '',
@@ -461,6 +468,7 @@ function build(): ReadonlyMap<string, FlagSpec> {
       usage,
       status,
       ...(oneOf === undefined ? {} : { oneOf }),
+      ...(name === 'tls-san' && { isRepeatable: true }),
     });
   }
   for (const name of LEGACY) {

@@ -17,6 +17,6 @@ export async function withCertificate(
     ...[...config.listenMetricsUrls, ...config.console.urls],
   ];
   const file = must(config.clusterFile, 'only a cluster file has issuers');
-  const hosts = [...urls.map(serverNameOf), ...config.console.hosts];
+  const hosts = [...urls.map(serverNameOf), ...config.console.hosts, ...config.tlsSan];
   return { ...settings, issued: await file.sideOf(settings.issuer, hosts) };
 }

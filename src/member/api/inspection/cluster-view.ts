@@ -19,8 +19,8 @@ import {
   REPORT_TIMEOUT_MS_MIN,
 } from './limits.ts';
 
-const REPORT_PATH = '/quoin/report';
-const CLUSTER_HEADER = 'x-etcd-cluster-id';
+export const REPORT_PATH = '/quoin/report';
+export const CLUSTER_HEADER = 'x-etcd-cluster-id';
 
 export interface ClusterViewParts {
   readonly member: Member;

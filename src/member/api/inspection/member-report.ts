@@ -27,6 +27,7 @@ export interface ReportParts {
   readonly actions: AutomaticActions;
   readonly condition: () => Condition;
   readonly slowRequests: readonly SlowRequest[];
+  readonly settings: readonly string[];
   readonly writeMetrics: (out: Exposition) => void;
   /** Further metrics, as text. */
   readonly processMetrics: string;
@@ -38,6 +39,7 @@ export function memberReport({
   actions,
   condition,
   slowRequests,
+  settings,
   writeMetrics,
   processMetrics,
 }: ReportParts): MemberReport {
@@ -58,10 +60,11 @@ export function memberReport({
     followers: member.describe().followers,
     condition: conditionMessage(condition()),
     slowRequests,
+    settings,
   };
 }
 
-/** The reasons for actions, conflicts and the state of backups may name files and addresses, which only root may see. */
+/** The reasons for actions, conflicts, the settings and the state of backups may name files, users and addresses, which only root may see. */
 export function withoutPrivateParts(
   { report, condition, ...view }: MemberView,
   user: string | undefined,
@@ -72,6 +75,7 @@ export function withoutPrivateParts(
     report: report && {
       ...report,
       metrics: report.metrics.replace(/^quoin_backup_.*\n/gm, ''),
+      settings: [],
       actions: report.actions.map((action) => ({ ...action, reason: '' })),
       condition: report.condition && publicCondition(report.condition),
       slowRequests: report.slowRequests?.filter((request) => request.user === user && user !== '') ?? [],

@@ -52,7 +52,7 @@ export function writeMemberMetrics(out: Exposition, measured: MeasuredMember): v
   out.series(
     'quoin_setting_info',
     'gauge',
-    'Always 1; the labels are the name and the effective value of each setting that the members should share.',
+    'Always 1; the labels are the name and the effective value of some settings that the members should share.',
     measured.settings.map(({ flag, value }) => [{ flag, value }, 1]),
   );
   writeHealthMetrics(out, health);

@@ -1,18 +1,10 @@
 /** This host as `init` and `join` find it, and the files that they write. */
-import {
-  chmodSync,
-  chownSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-} from 'node:fs';
+import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { homedir, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
-import { type Document, parseDocument, stringify } from 'yaml';
+import type { Document } from 'yaml';
 import type { Arguments } from '../../../base/flags/arguments.ts';
+import type { FlagValue } from '../../../base/flags/go-flags.ts';
 import { ToolFlagError } from '../../../base/flags/index.ts';
 import { shellWord } from '../../../base/stdx/index.ts';
 import {
@@ -24,6 +16,7 @@ import {
   readClusterFile,
 } from '../../../host/cluster-file/index.ts';
 import { parseConfigFile } from '../../../host/config/config-file.ts';
+import { parseTlsSan } from '../../../host/config/tls-san.ts';
 import { clearRestore, removeRestoreFolders, restoreFolder } from '../../../host/data-dir/backup/folders.ts';
 import { contentsOf } from '../../../host/data-dir/takeover/contents.ts';
 import { layoutOf } from '../../../host/data-dir/takeover/layout.ts';
@@ -33,6 +26,7 @@ import { INCARNATION_NAME } from '../../../member/lifecycle/index.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import { type Address, listeningFor, METRICS, PEER, parseAddress, urlOf } from './addresses.ts';
 import { CONFIG_DIR, DATA_DIR, Service } from './service.ts';
+import { checkSettings, editSettings, settingsText } from './settings-file.ts';
 
 const PUBLIC = 0o644;
 
@@ -75,10 +69,16 @@ export class Host {
   readonly clientUrls: readonly string[];
   /** Undefined without the Debian package. */
   readonly service: Service | undefined;
-  /** The cluster file that an earlier command has committed, and the settings beside it. */
+  /** The cluster file that an earlier command has committed. */
   readonly present: ClusterFile | undefined;
-  readonly presentSettings: ReadonlyMap<string, unknown> | undefined;
+  /** The settings of an earlier command, or those that the operator has prepared. */
+  readonly presentSettings: ReadonlyMap<string, FlagValue> | undefined;
   name: string;
+  /** What a host that joins takes from the members, in the form of flags. */
+  clusterSettings: ReadonlyMap<string, string> = new Map();
+  readonly #tlsSan: readonly string[];
+  /** True if an earlier command has written the present settings, even if it was interrupted. */
+  readonly #hasOwnSettings: boolean;
   /** The data directory of the member that this host has been running, which a flag may have replaced. */
   readonly #formerDataDir: string;
   readonly #given: Arguments;
@@ -108,14 +108,16 @@ export class Host {
     this.presentSettings = existsSync(this.configPath)
       ? parseConfigFile(readFileSync(this.configPath, 'utf8'), this.configPath).values
       : undefined;
+    const isInterrupted = existsSync(this.draftPath) && this.presentSettings?.has('cluster-file') === true;
+    this.#hasOwnSettings =
+      this.presentSettings !== undefined && (this.present !== undefined || isInterrupted);
+    this.#tlsSan = parseTlsSan(given.list('tls-san'));
     const configured = this.presentSettings?.get('data-dir')?.toString() || this.service?.dataDir;
     this.dataDir = resolve(given.text('data-dir') || configured || defaults.dataDir);
     this.#formerDataDir = configured || this.service?.implicitDataDir || this.dataDir;
     this.service?.refuseOtherSettings(this.configPath);
     this.service?.refuseHidden(this.dataDir);
-    this.name =
-      given.text('name') ||
-      String((this.present && this.presentSettings?.get('name')) ?? hostname().split('.')[0]);
+    this.name = given.text('name') || String(this.presentSettings?.get('name') ?? hostname().split('.')[0]);
     if (!/^[^\s,=]+$/.test(this.name))
       throw new CommandError('--name must not contain a space, a comma or "="');
     const credentials = given.text('backup-credentials');
@@ -127,6 +129,12 @@ export class Host {
         `${this.configPath} lacks the address ${added}. Add it to advertise-client-urls there, and to listen-client-urls if it is the host's own. A running member then needs a restart`,
       );
     }
+    const names = parseTlsSan((this.presentSettings?.get('tls-san') ?? []) as string[]);
+    const name = this.#tlsSan.find((each) => !names.includes(each));
+    if (this.present !== undefined && this.keepsSettings && name !== undefined)
+      throw new CommandError(
+        `${this.configPath} lacks the name ${name}. Add it to tls-san there, and restart the member`,
+      );
   }
 
   get configPath(): string {
@@ -180,7 +188,7 @@ export class Host {
     return [...new Set([this.dataDir, this.#formerDataDir])].filter(holdsData);
   }
 
-  /** True if the present settings agree with the flags, so that what the operator has added to them can stay. */
+  /** True if the present settings agree with the flags, so that the member stays the same. */
   get keepsSettings(): boolean {
     const wanted = { name: this.name, 'data-dir': this.dataDir, 'initial-advertise-peer-urls': this.peerUrl };
     return Object.entries(wanted).every(([key, value]) => String(this.presentSettings?.get(key)) === value);
@@ -208,7 +216,7 @@ export class Host {
   /** A member would rebuild its old state from a log that has outlived its data. */
   refuseLeftLog(): void {
     const walDir = this.#presentSetting('wal-dir');
-    if (!this.keepsSettings || this.hasData || walDir === '' || !holdsLog(walDir)) return;
+    if (this.hasData || walDir === '' || !holdsLog(walDir)) return;
     throw new CommandError(
       `${walDir} still has the log of a member, but ${this.dataDir} has no data, so nothing was changed. Mount the data, or move the files of that log away, and repeat the command`,
     );
@@ -216,12 +224,10 @@ export class Host {
 
   /** Returns what in the configuration directory must not be replaced, if anything. */
   #foreignFiles(file: ClusterFile | undefined): { path: string; problem: string } | undefined {
-    const { configDir, configPath, authorityPath } = this;
+    const { configDir, authorityPath } = this;
     if (this.present !== undefined && !(file && descendsFrom(file, this.present)))
       return { path: configDir, problem: `${configDir} has the files of another cluster` };
     if (existsSync(this.draftPath)) return undefined;
-    if (this.present === undefined && this.presentSettings !== undefined)
-      return { path: configDir, problem: `${configPath} exists already` };
     const own = this.present ?? file;
     if (!existsSync(authorityPath) || (own && isAuthorityOf(own, readFileSync(authorityPath))))
       return undefined;
@@ -279,8 +285,9 @@ export class Host {
     };
   }
 
-  /** Creates the directories, and writes the cluster file under its temporary name. `origin` names the command. */
+  /** Creates the directories, writes the cluster file under its temporary name, and checks the settings. `origin` names the command. */
   async begin(file: ClusterFile, origin: string): Promise<void> {
+    const settings = this.#settingsText(file);
     for (const [path, mode] of [
       [this.configDir, 0o755],
       [this.dataDir, 0o700],
@@ -293,6 +300,12 @@ export class Host {
     if (existsSync(this.draftPath)) this.clearUnfinishedRestore();
     rmSync(this.#tokenPath, { force: true });
     await this.#writePrivate(this.draftPath, originLine(origin) + clusterFileText(file));
+    try {
+      checkSettings(settings, this.configPath, this.draftPath);
+    } catch (error) {
+      this.abandon();
+      throw error;
+    }
   }
 
   /** `init` always writes the log to the data directory, because a `wal-dir` may still have an old one. */
@@ -307,18 +320,14 @@ export class Host {
   /** Writes the other files, and then gives the cluster file its name. */
   async commit(file: ClusterFile): Promise<void> {
     await this.installCredentials(file);
-    if (this.present === undefined || !this.keepsSettings || this.present.backupUrl !== file.backupUrl) {
-      const text = this.#configText(file);
-      if (
-        this.present !== undefined &&
-        this.presentSettings !== undefined &&
-        readFileSync(this.configPath, 'utf8') !== text
-      ) {
-        renameSync(this.configPath, `${this.configPath}.old`);
-        console.log(`The former settings are in ${this.configPath}.old. Copy your own changes from there.`);
-      }
-      await this.#writePublic(this.configPath, text);
+    const [before, text] = [this.#presentText(), this.#settingsText(file)];
+    if (this.present !== undefined && this.#hasOwnSettings && !this.keepsSettings) {
+      await this.#writePublic(`${this.configPath}.old`, before);
+      console.log(
+        `The name, the data directory and the addresses in the settings are now those of this command. The former ones are in ${this.configPath}.old.`,
+      );
     }
+    if (text !== before) await this.#writePublic(this.configPath, text);
     await this.#writePublic(this.authorityPath, await authorityPem(file));
     if (this.present !== undefined && !this.present.secret.equals(file.secret))
       await this.#writePrivate(`${this.clusterPath}.old`, clusterFileText(this.present));
@@ -341,45 +350,34 @@ export class Host {
   async installCredentials({ backupUrl }: ClusterFile): Promise<void> {
     if (this.#credentials === undefined) return;
     await this.#writePrivate(this.#credentialsPath, this.#credentials);
-    if (backupUrl === undefined || this.present === undefined || this.presentSettings === undefined) return;
+    if (backupUrl === undefined || this.presentSettings === undefined) return;
     if (this.presentSettings.get('backup-credentials') === this.#credentialsPath) return;
     await this.#editSettings((settings) => settings.set('backup-credentials', this.#credentialsPath));
   }
 
   /** Keeps the file's comments and its other settings. */
   async #editSettings(edit: (settings: Document) => void): Promise<void> {
-    const settings = parseDocument(readFileSync(this.configPath, 'utf8'), { version: '1.1' });
-    edit(settings);
-    await this.#writePublic(this.configPath, settings.toString({ lineWidth: 0 }));
+    await this.#writePublic(this.configPath, editSettings(this.#presentText(), this.configPath, edit));
   }
 
   giveToService(path: string): void {
     if (this.service !== undefined) chownSync(path, this.service.uid, this.service.gid);
   }
 
-  #configText({ backupUrl }: ClusterFile): string {
-    const backup = {
-      'backup-url': backupUrl,
-      'backup-credentials': this.#memberCredentials,
-      'backup-verify-interval': '24h',
-    };
-    const sections = [
-      ['You can change these settings. "quoin --help" describes them.', this.settings()],
-      [
-        'This turns on TLS for both ports and authentication, and lets the member heal a lost disk.',
-        { 'cluster-file': this.clusterPath },
-      ],
-      [
-        'Old revisions are kept for a day. Without compaction they would fill the quota.',
-        { 'auto-compaction-retention': '24h' },
-      ],
-      ...(backupUrl === undefined
-        ? []
-        : [['Changes are uploaded every second, encrypted, and kept for a week.', backup] as const]),
-    ] as const;
-    return sections
-      .map(([comment, values]) => `# ${comment}\n${stringify(values, { lineWidth: 0, version: '1.1' })}`)
-      .join('\n');
+  #presentText(): string {
+    return existsSync(this.configPath) ? readFileSync(this.configPath, 'utf8') : '';
+  }
+
+  #settingsText({ backupUrl }: ClusterFile): string {
+    const isNewBackup = this.present === undefined || this.present.backupUrl !== backupUrl;
+    return settingsText(this.#presentText(), this.configPath, {
+      host: this.settings(),
+      clusterPath: this.clusterPath,
+      backup: { 'backup-url': backupUrl, 'backup-credentials': backupUrl && this.#memberCredentials },
+      cluster: this.clusterSettings,
+      names: this.#tlsSan,
+      changed: this.#hasOwnSettings ? { host: !this.keepsSettings, backup: isNewBackup } : undefined,
+    });
   }
 
   async #writePrivate(path: string, content: string | Buffer): Promise<void> {

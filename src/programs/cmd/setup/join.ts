@@ -1,6 +1,7 @@
 /** `quoin join` checks that this host can join, and writes its files and the mark. The member then adds itself. */
 import { existsSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
+import { currentEndpoints } from '../../../admin/doctor/index.ts';
 import type { Arguments } from '../../../base/flags/arguments.ts';
 import { ToolFlagError } from '../../../base/flags/index.ts';
 import { includesUrl } from '../../../base/stdx/index.ts';
@@ -20,6 +21,7 @@ import type { Member } from '../../../store/membership/index.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import { PEER, parseAddress, refuseUsedPorts, urlOf } from './addresses.ts';
 import { tryBackup } from './bucket.ts';
+import { clusterSettingsOf, printSettings } from './cluster-settings.ts';
 import { Host } from './host.ts';
 import { Peers } from './peers.ts';
 import { startMember } from './start.ts';
@@ -102,6 +104,9 @@ async function prepare(given: Arguments, file: ClusterFile, host: Host): Promise
   // Cloned machines and containers often have the same name.
   if (isNameTaken && !given.isGiven('name')) host.name = host.addresses[0]!.host;
   refuseConflicts(found, others, host);
+  const reports = await peers.reports(found.running);
+  const settings = clusterSettingsOf(reports, host);
+  host.clusterSettings = settings.values;
   // A member that was removed may be waiting with these very files. It checks its address itself.
   if (!isRepeated || isNameTaken) {
     host.service?.stop();
@@ -112,15 +117,13 @@ async function prepare(given: Arguments, file: ClusterFile, host: Host): Promise
       );
   }
   const peerUrls = [...others.flatMap((member) => member.peerUrls), host.peerUrl];
-  const own = {
-    ...file,
-    peerUrls,
-    endpoints: [...others.flatMap(({ clientUrls }) => clientUrls), ...host.clientUrls],
-  };
+  const advertised = [...others.flatMap(({ clientUrls }) => clientUrls), ...host.clientUrls];
+  const own = { ...file, peerUrls, endpoints: currentEndpoints(file.endpoints, advertised, reports) };
   await host.begin(own, 'quoin join');
   await publishContent(markPath, joinMarkText(file.token, peerUrls));
   host.giveToService(markPath);
   await host.commit(own);
+  printSettings(settings);
   return voters;
 }
 
@@ -131,9 +134,11 @@ export async function join(given: Arguments): Promise<void> {
   const host = await Host.find(given);
   const expected = await prepare(given, file, host);
   const voters = await startMember(file, host);
-  if (voters === undefined)
-    console.log(`It then joins by itself as ${host.name}, and is one of ${expected} voters.`);
-  else console.log(`${host.name} is one of ${voters} voters.`);
-  if ((voters ?? expected) === 2)
-    console.log('With two voters, no failure is tolerated yet. Add a third host.');
+  if (voters === undefined) {
+    // Another host may have run this command too, and be unknown until its member starts.
+    const advice = ' Unless another host joins too, there are then two voters, and no failure is tolerated.';
+    return console.log(`It then joins by itself as ${host.name}.${expected === 2 ? advice : ''}`);
+  }
+  console.log(`${host.name} is one of ${voters} voters.`);
+  if (voters === 2) console.log('With two voters, no failure is tolerated yet. Add a third host.');
 }

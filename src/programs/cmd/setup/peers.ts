@@ -2,16 +2,19 @@
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { createServer, get } from 'node:https';
-import { text } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import { type Failure, type HttpClient, otherFailure } from '../../../base/platform/index.ts';
 import { type IssuedTls, issueTls, type Secrets } from '../../../host/cluster-file/index.ts';
 import { systemClock } from '../../../host/node/clock.ts';
+import { CLUSTER_HEADER, REPORT_PATH } from '../../../member/api/inspection/cluster-view.ts';
 import {
   CancellableWait,
   PeerPoller,
   REPORT_HEADER,
   type RunningResponse,
 } from '../../../member/lifecycle/index.ts';
+import { MemberReport } from '../../../rpc/wire/index.ts';
+import { CommandError } from '../../tool/command-error.ts';
 import { listenAt, PEER } from './addresses.ts';
 import type { Host } from './host.ts';
 
@@ -30,6 +33,36 @@ export class Peers implements HttpClient {
   }
 
   async get(url: string, timeoutMs: number): ReturnType<HttpClient['get']> {
+    const { response, body } = await this.#request(url, timeoutMs);
+    return {
+      status: response.statusCode!,
+      body: body.toString(),
+      header: (name) => response.headers[name]?.toString(),
+    };
+  }
+
+  /** Rejects unless every member gives its report, because the settings of any one may matter. */
+  reports(running: readonly RunningResponse[]): Promise<MemberReport[]> {
+    const requests = running.map(async ({ cluster: { peerUrl, clusterId } }) => {
+      try {
+        const headers = { [CLUSTER_HEADER]: clusterId.toString(16) };
+        const { response, body } = await this.#request(peerUrl + REPORT_PATH, REPORT_MS, headers);
+        if (response.statusCode !== 200) throw new Error(`status ${response.statusCode}`);
+        return MemberReport.decode(body);
+      } catch (error) {
+        throw new CommandError(
+          `the member at ${peerUrl} does not report its settings (${(error as Error).message}), so nothing was changed. Repeat the command`,
+        );
+      }
+    });
+    return Promise.all(requests);
+  }
+
+  async #request(
+    url: string,
+    timeoutMs: number,
+    headers = {},
+  ): Promise<{ response: IncomingMessage; body: Buffer }> {
     const { cert, key, authority: ca } = this.#tls;
     try {
       // Only members have a certificate of this CA, so its names add nothing.
@@ -37,6 +70,7 @@ export class Peers implements HttpClient {
         cert,
         key,
         ca,
+        headers,
         agent: false,
         checkServerIdentity: () => undefined,
         signal: AbortSignal.timeout(timeoutMs),
@@ -45,11 +79,7 @@ export class Peers implements HttpClient {
         get(url, options).on('error', () => {}),
         'response',
       )) as [IncomingMessage];
-      return {
-        status: response.statusCode!,
-        body: await text(response),
-        header: (name) => response.headers[name]?.toString(),
-      };
+      return { response, body: await buffer(response) };
     } catch (error) {
       this.problems.set(new URL(url).origin, causeOf(error as NodeJS.ErrnoException));
       throw error;
@@ -87,6 +117,7 @@ export class Peers implements HttpClient {
 }
 
 const SLOW_MS = 2000;
+const REPORT_MS = 10_000;
 
 const FOREIGN_CERTIFICATE =
   'its certificate is of another cluster, so the cluster file or the address is wrong, unless the members have their own peer-cert-file';

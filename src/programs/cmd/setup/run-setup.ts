@@ -26,11 +26,16 @@ const HOST_FLAGS = [
     'strings',
     'IP address or name of this host; repeat it for more, of which members use the first. HOST:PORT moves the three ports from 2379',
   ),
+  flag(
+    'tls-san',
+    'strings',
+    'Further name or IP address for the certificates, such as that of a load balancer; repeat it for more. Hosts that join copy it',
+  ),
   flag('name', 'string', 'Name of the member (default: the name of the host)'),
   flag(
     'config-dir',
     'string',
-    'Directory for quoin.yml, cluster.quoin and ca.crt (default /etc/quoin for root, else ~/.config/quoin)',
+    'Directory for quoin.yml, which may be prepared, cluster.quoin and ca.crt (default /etc/quoin for root, else ~/.config/quoin)',
   ),
   flag('data-dir', 'string', 'Data directory (default /var/lib/quoin for root, else ~/.local/share/quoin)'),
   flag('backup-credentials', 'string', 'File with the AWS_ variables that give access to the bucket'),

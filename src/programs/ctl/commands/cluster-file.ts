@@ -7,13 +7,17 @@ import {
   newClusterFile,
 } from '../../../host/cluster-file/index.ts';
 import { clusterFileFor, toolFileOf } from '../../tool/cluster-file-flag.ts';
+import { clusterEndpoints } from '../cluster-endpoints.ts';
 import { badArguments, type Call, type Command, option, refuseSurplus } from '../command.ts';
 
-async function addressesOf(call: Call): Promise<Pick<ClusterFile, 'endpoints' | 'peerUrls'>> {
+async function addressesOf(
+  call: Call,
+  old: readonly string[],
+): Promise<Pick<ClusterFile, 'endpoints' | 'peerUrls'>> {
   const client = await call.connect();
   // The list is wanted most when members are dead, so it needs no leader.
   const { members } = await client.rpc.cluster.memberList({ linearizable: false });
-  const endpoints = members.filter(({ isLearner }) => !isLearner).flatMap(({ clientUrls }) => clientUrls);
+  const endpoints = await clusterEndpoints(call, old, members);
   return { endpoints: endpoints.sort(), peerUrls: members.flatMap((member) => member.peerUrls).sort() };
 }
 
@@ -32,10 +36,13 @@ async function textOf(call: Call): Promise<string> {
     throw badArguments('--new-secret and --backup-only cannot be combined');
   const { access } = toolFileOf(call);
   if (access !== undefined && !isNew && !call.is('backup-only'))
-    return accessFileText({ ...access, ...(await addressesOf(call)) });
+    return accessFileText({ ...access, ...(await addressesOf(call, access.endpoints)) });
   const file = clusterFileFor('this command', call);
   if (call.is('backup-only')) return backupFileText({ url: file.backupUrl, keys: backupKeysOf(file) });
-  return clusterFileText({ ...(isNew ? withNewSecret(file) : file), ...(await addressesOf(call)) });
+  return clusterFileText({
+    ...(isNew ? withNewSecret(file) : file),
+    ...(await addressesOf(call, file.endpoints)),
+  });
 }
 
 export const clusterFile: Command = {

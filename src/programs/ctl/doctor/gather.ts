@@ -10,6 +10,7 @@ import {
 import type { StatusResponse } from '../../../rpc/wire/index.ts';
 import { Observer } from '../observe/observer.ts';
 import type { Probe } from '../observe/probe.ts';
+import { withRelayedFacts } from './behind-balancer.ts';
 
 /** The time between two readings of the counters of a member that does not report its recent disk latency. */
 const SECOND_READING_MS = 2000;
@@ -27,7 +28,7 @@ export async function gather(probe: Probe, { endpoints, hashes, timings }: Gathe
   const observer = new Observer(probe, endpoints, { triesEveryUrl: true, readsViews: true });
   const { facts, views, refusal } = await observer.observe();
   if (refusal !== undefined) throw refusal;
-  const found = facts.members.map((member) => {
+  const found = withRelayedFacts(facts.members, views ?? []).map((member) => {
     const view = views?.find((each) => each.member?.id === member.id);
     return { ...member, ...reportedFacts(view?.report, view?.condition) };
   });
@@ -35,6 +36,7 @@ export async function gather(probe: Probe, { endpoints, hashes, timings }: Gathe
   const revision = Math.min(...found.flatMap(({ status }) => status?.header?.revision ?? []));
   const members = await Promise.all(
     found.map(async (member): Promise<MemberFacts> => {
+      if (member.isRelayed) return member;
       if (member.status === undefined) return { ...member, metrics: muteEndpointOf(member)?.metrics };
       const at = respondingAt(member);
       const mayRead = !member.status.isLearner && member.status.leader !== 0n;

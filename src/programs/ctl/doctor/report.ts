@@ -205,7 +205,9 @@ function reportJson({ facts, findings, gaps, lineOf }: Report): string {
 
 /** The facts that the checks lacked. */
 export function gapsOf(facts: Facts, hashes: boolean): string[] {
-  const answering = facts.members.filter(({ status }) => status !== undefined);
+  const known = facts.members.filter(({ status }) => status !== undefined);
+  const answering = known.filter(({ isRelayed }) => !isRelayed);
+  const relayed = known.filter(({ isRelayed }) => isRelayed).map(nameOf);
   const without = (isKnown: (member: MemberFacts) => boolean): string =>
     answering
       .filter((member) => !isKnown(member))
@@ -213,6 +215,10 @@ export function gapsOf(facts: Facts, hashes: boolean): string[] {
       .join(', ');
   const skipped = facts.members.filter((member) => isSkipped(member, facts)).map(nameOf);
   const lacks = [
+    [
+      relayed.join(', '),
+      "reads and the data: only a load balancer is advertised, so add the members' own addresses to --endpoints",
+    ],
     [skipped.join(', '), 'credentials are not sent to a URL without TLS, unless --endpoints names it'],
     [
       without(({ metrics }) => metrics !== undefined),
@@ -245,7 +251,6 @@ export function gapsOf(facts: Facts, hashes: boolean): string[] {
     ],
   ] as const;
   const gaps = lacks.filter(([names]) => names !== '').map(([names, what]) => `${names}: ${what}`);
-  if (answering.length > 0 && facts.isAuthEnabled === undefined)
-    gaps.push('whether authentication is enabled');
+  if (known.length > 0 && facts.isAuthEnabled === undefined) gaps.push('whether authentication is enabled');
   return gaps;
 }

@@ -3,7 +3,13 @@
  * directly, so the result survives the loss of any of them. What costs more, such as metrics and hashes, each tool adds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { addressKey, type EndpointFacts, type Facts, type MemberFacts } from '../../../admin/doctor/index.ts';
+import {
+  addressKey,
+  type EndpointFacts,
+  type Facts,
+  isBalancer,
+  type MemberFacts,
+} from '../../../admin/doctor/index.ts';
 import type { EtcdError } from '../../../clients/client/index.ts';
 import type { Member, MemberView } from '../../../rpc/wire/index.ts';
 import { isEtcdError } from '../failures.ts';
@@ -66,33 +72,48 @@ export class Observer {
     const last = this.#listing.value;
     const seen = await lookAt([
       ...this.#given,
-      ...(last?.members ?? []).flatMap((each) => this.#endpointsOf(each)),
+      ...(last?.members ?? []).flatMap((each) => this.#endpointsOf(each, last!.members)),
     ]);
     const waitMs = this.#options.isLive && last?.members.length ? BRIEF_WAIT_MS : undefined;
     const { members: listed, ...rest } = (await this.#listing.refresh(() => this.#list(seen), waitMs))!;
     const members = await Promise.all(
       listed.map(async (member): Promise<MemberFacts> => {
-        const endpoints = await lookAt(this.#endpointsOf(member));
+        const endpoints = await lookAt(this.#endpointsOf(member, listed));
         const status = endpoints.find(({ status }) => status?.header?.memberId === member.id)?.status;
         return { ...member, endpoints, status, ...UNREAD };
       }),
     );
     members.sort((a, b) => (a.name < b.name ? -1 : 1));
-    const endpoints = await lookAt(this.#given);
+    const endpoints = await lookAt([...this.#given, ...this.#furtherBalancers(listed)]);
     const facts = { nowMs: Date.now(), endpoints, members, isAuthEnabled: undefined, ownCertificates: [] };
     return { facts, ...rest };
   }
 
-  /** An endpoint that was given can be reached from here, whatever the member advertises. */
-  #endpointsOf({ id, clientUrls }: Member): string[] {
+  /**
+   * An endpoint that was given can be reached from here, whatever the member advertises. But it may be a load balancer,
+   * which leads to another member the next time, so the member's own addresses come first.
+   */
+  #endpointsOf({ id, clientUrls }: Member, listed: readonly Member[]): string[] {
     const advertised = clientUrls.map(addressKey);
-    const given = this.#given.filter(
-      (endpoint) => this.#responders.get(endpoint) === id || advertised.includes(addressKey(endpoint)),
+    const isAdvertised = (endpoint: string): boolean => advertised.includes(addressKey(endpoint));
+    const known = this.#given.filter(
+      (endpoint) => this.#responders.get(endpoint) === id || isAdvertised(endpoint),
     );
-    const asked = given.map(addressKey);
-    const others = this.#probe.askable(clientUrls).filter((url) => !asked.includes(addressKey(url)));
-    if (this.#options.triesEveryUrl) return [...given, ...others];
-    return given.length > 0 ? given : others.slice(0, 1);
+    const asked = known.map(addressKey);
+    const unasked = this.#probe.askable(clientUrls).filter((url) => !asked.includes(addressKey(url)));
+    const isOwn = (endpoint: string): boolean => !isBalancer(listed, endpoint);
+    const hasOwn = [...known, ...unasked].some(isOwn);
+    const [given, others] = hasOwn ? [known.filter(isOwn), unasked.filter(isOwn)] : [known, unasked];
+    if (!this.#options.triesEveryUrl) return given.length > 0 ? given : others.slice(0, 1);
+    return [...given.filter(isAdvertised), ...others, ...given.filter((each) => !isAdvertised(each))];
+  }
+
+  /** An advertised load balancer belongs to no member, and is checked like an endpoint that was given. */
+  #furtherBalancers(listed: readonly Member[]): string[] {
+    if (!this.#options.triesEveryUrl) return [];
+    const given = this.#given.map(addressKey);
+    const urls = this.#probe.askable([...new Set(listed.flatMap(({ clientUrls }) => clientUrls))]);
+    return urls.filter((url) => isBalancer(listed, url) && !given.includes(addressKey(url)));
   }
 
   async #look(endpoint: string): Promise<EndpointFacts> {
