@@ -49,8 +49,7 @@ function quotas({ members }: Facts): Finding[] {
 export function settingOf({ settings, metrics, flags }: MemberFacts, name: string): string | undefined {
   const reported =
     settings?.get(name) ?? metrics?.samples('quoin_setting_info', { flag: name })[0]?.labels['value'];
-  if (reported !== undefined || !(name in SHARED) || flags === undefined || flags.has('config-file'))
-    return reported;
+  if (reported !== undefined || flags === undefined || flags.has('config-file')) return reported;
   return flags.get(name) ?? (flags.size > 1 ? SHARED[name] : undefined);
 }
 
@@ -62,7 +61,9 @@ function flags({ members }: Facts): Finding[] {
   const reported = members.flatMap(({ settings }) => [...(settings?.keys() ?? [])]);
   const names = new Set([...Object.keys(SHARED), ...reported]).difference(new Set(COMPARED_ELSEWHERE));
   return [...names].flatMap((name) => {
-    const told = members.filter((member) => settingOf(member, name) !== undefined);
+    const told = members.filter((member) =>
+      name in SHARED ? settingOf(member, name) !== undefined : member.settings?.has(name),
+    );
     if (new Set(told.map((member) => meaningOf(member, name))).size < 2) return [];
     const shown = told.map((member) => `${nameOf(member)}: ${settingOf(member, name) || 'not set'}`);
     return [

@@ -26,8 +26,12 @@ function parse(name: string, text: string): FlagValue {
 }
 
 /** What a member reports that has these values, and otherwise those that `init` gives it. */
-function effectiveSettings(values: ReadonlyMap<string, FlagValue>): ReadonlyMap<string, string> {
+function effectiveSettings(
+  values: ReadonlyMap<string, FlagValue>,
+  hasBackup: boolean,
+): ReadonlyMap<string, string> {
   const usual: Record<string, string> = { ...USUAL_SETTINGS, 'cluster-file': 'any' };
+  if (!hasBackup) delete usual['backup-verify-interval'];
   return sharedSettings({
     value: (name) => values.get(name) ?? parse(name, usual[name] ?? SERVER_FLAGS.get(name)!.default),
   });
@@ -45,12 +49,16 @@ function choose(name: string, values: readonly string[]): string {
 }
 
 /** Throws CommandError if the members use a file that the host's own settings do not name. */
-export function clusterSettingsOf(reports: readonly MemberReport[], host: Host): ClusterSettings {
+export function clusterSettingsOf(
+  reports: readonly MemberReport[],
+  host: Host,
+  hasBackup: boolean,
+): ClusterSettings {
   const isLeader = ({ status }: MemberReport): number => Number(status?.leader === status?.header?.memberId);
   const all = reports.toSorted((a, b) => isLeader(b) - isLeader(a)).map(reportedSettings);
   const valuesOf = (name: string): string[] => [...new Set(all.flatMap((each) => each.get(name) ?? []))];
   const own = host.presentSettings ?? new Map<string, FlagValue>();
-  const [usual, effective] = [effectiveSettings(new Map()), effectiveSettings(own)];
+  const [usual, effective] = [effectiveSettings(new Map(), hasBackup), effectiveSettings(own, hasBackup)];
   const lacking = FILE_SETTINGS.filter(
     (name) => !own.has(name) && valuesOf(name).some((value) => value !== usual.get(name)),
   );

@@ -105,7 +105,7 @@ async function prepare(given: Arguments, file: ClusterFile, host: Host): Promise
   if (isNameTaken && !given.isGiven('name')) host.name = host.addresses[0]!.host;
   refuseConflicts(found, others, host);
   const reports = await peers.reports(found.running);
-  const settings = clusterSettingsOf(reports, host);
+  const settings = clusterSettingsOf(reports, host, file.backupUrl !== undefined);
   host.clusterSettings = settings.values;
   // A member that was removed may be waiting with these very files. It checks its address itself.
   if (!isRepeated || isNameTaken) {

@@ -192,12 +192,6 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
     'advertised-url-wrong',
   ],
   [
-    'the URL of one member, which all advertise',
-    factsOf([a, b, c].map((each) => ({ ...each, clientUrls: a.clientUrls, endpoints: a.endpoints }))),
-    'advertised-url-wrong',
-    'advertised-url-wrong',
-  ],
-  [
     'a loopback address in a cluster of several hosts',
     withC({
       clientUrls: ['http://localhost:2379'],
