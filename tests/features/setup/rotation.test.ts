@@ -44,7 +44,7 @@ function keepPutting(t: TestContext, host: SetupHost, name: string): () => Promi
       'content-type': 'application/grpc',
     };
     const stream = session.request(headers).resume();
-    const seen = {};
+    const seen: Record<string, string> = {};
     for (const event of ['response', 'trailers']) stream.on(event, (each) => Object.assign(seen, each));
     await once(stream.end(Buffer.concat([Buffer.of(0, 0, 0, 0, body.length), body])), 'close');
     assert.equal(seen['grpc-status'], '0', seen['grpc-message']);
@@ -79,7 +79,9 @@ async function checkCertificates(t: TestContext, hosts: readonly SetupHost[]): P
 
   const client = connectClient({ endpoints: [urlOf(b)], tls: tlsOf('app2'), timeoutMs: WAIT_TIMEOUT_MS });
   t.after(() => client.close());
-  const events = client.watch({ key: '/app/a', from: 1, signal: AbortSignal.timeout(WAIT_TIMEOUT_MS) })[Symbol.asyncIterator]();
+  const events = client
+    .watch({ key: '/app/a', from: 1, signal: AbortSignal.timeout(WAIT_TIMEOUT_MS) })
+    [Symbol.asyncIterator]();
   await client.put('/app/a', '1');
   await events.next();
   const ended = assert.rejects(events.next(), /withdrawn/);
@@ -126,7 +128,7 @@ async function refusal(host: SetupHost, step: string, ...more: string[]): Promis
   return stderr;
 }
 
-async function rotate(t: TestContext, hosts: readonly SetupHost[], old: ClusterFile): Promise<void> {
+async function rotate(t: TestContext, [d, ...hosts]: readonly SetupHost[], old: ClusterFile): Promise<void> {
   const [a, b, c] = hosts as [SetupHost, SetupHost, SetupHost];
   for (const name of ['new', 'other']) writeFileSync(at(name), await a.ctl('cluster-file', '--new-secret'));
   const next = `--cluster-file=${at('new')}`;
@@ -146,6 +148,7 @@ async function rotate(t: TestContext, hosts: readonly SetupHost[], old: ClusterF
   );
   assert.match(await refusal(a, 'present', '--yes'), /Run "quoin rotate trust" on (b, c|c, b)/);
   await rotateAll([a, b, c], 'trust', next);
+  assert.match(await d!.refusal('join', `--cluster-file=${at('old')}`), /another step of a rotation/);
   assert.match(
     (await as('kube/access.quoin', 'doctor', '--hashes=false')).stdout,
     /"quoin rotate present" on/,
@@ -219,7 +222,7 @@ test('users log in by certificates, and the secret is replaced under their write
   copyFileSync(a.file, at('old'));
   writeFileSync(at('old-backup'), await a.ctl('cluster-file', '--backup-only'));
   await eventually(() => output('quoinutl', [`--cluster-file=${at('old-backup')}`, 'backup', 'verify']));
-  await rotate(t, [a, b, c], old);
+  await rotate(t, [d, a, b, c], old);
 
   assert.match(readFileSync(b.file, 'utf8'), /^format: 1$/m);
   assert.equal(await isAdmitted(b, await issueTls(old, 'peer', [])), false);

@@ -5,7 +5,13 @@ import { currentEndpoints } from '../../../admin/doctor/index.ts';
 import type { Arguments } from '../../../base/flags/arguments.ts';
 import { ToolFlagError } from '../../../base/flags/index.ts';
 import { includesUrl } from '../../../base/stdx/index.ts';
-import { type ClusterFile, readClusterFile } from '../../../host/cluster-file/index.ts';
+import {
+  type ClusterFile,
+  hasDropped,
+  idOf,
+  readClusterFile,
+  secretsOf,
+} from '../../../host/cluster-file/index.ts';
 import { SYSTEM } from '../../../host/embed/supervision.ts';
 import { publishContent } from '../../../host/node/fs/publish.ts';
 import {
@@ -80,10 +86,25 @@ function refuseConflicts({ responses, view }: Found, others: readonly Member[], 
     );
 }
 
+/** A member that joins at another step of a rotation would be cut off by the next one. */
+function refuseOtherSecrets({ running }: Found, file: ClusterFile): void {
+  const own = secretsOf(file).map(idOf).join();
+  const other = running.find(({ report }) => {
+    const { secret, nextSecret, formerSecret } = report?.secrets ?? {};
+    return secret !== undefined && [secret, nextSecret, formerSecret].filter(Boolean).join() !== own;
+  });
+  if (other === undefined) return;
+  throw new CommandError(
+    `the member at ${other.cluster.peerUrl} is at another step of a rotation than this cluster file. Finish the present step on all hosts, and then use the cluster file of one of them`,
+  );
+}
+
 /** Resolves with the number of voters that the cluster will have. */
 async function prepare(given: Arguments, file: ClusterFile, host: Host): Promise<number> {
-  const isRepeated = host.present?.token === file.token && host.keepsSettings;
-  if (!isRepeated) host.refuseOccupied(file);
+  const isSetUp = host.present?.token === file.token && host.keepsSettings;
+  // A host that has missed a rotation joins anew.
+  const isRepeated = isSetUp && !hasDropped(file, host.present!.secret);
+  if (!isSetUp) host.refuseOccupied(file);
   host.refuseLeftLog();
   const named = given.list('endpoints').map((text) => urlOf(parseAddress(text, 'endpoints'), PEER));
   const known = [...file.peerUrls, ...(isRepeated ? host.present!.peerUrls : [])];
@@ -101,6 +122,8 @@ async function prepare(given: Arguments, file: ClusterFile, host: Host): Promise
     await host.installCredentials(file);
     return voters;
   }
+  refuseOtherSecrets(found, file);
+  if (!isRepeated) host.refuseOccupied(file);
   // Cloned machines and containers often have the same name.
   if (isNameTaken && !given.isGiven('name')) host.name = host.addresses[0]!.host;
   refuseConflicts(found, others, host);
