@@ -106,8 +106,8 @@ async function comeFromEtcd(etcd: ClusterProcess, hosts: readonly SetupHost[]): 
 
 function cronScript(): string {
   const [script] = blocksOf('snapshots', 'Save one on a schedule');
-  const [lines] = blocksOf('snapshots', 'With a cluster file');
-  return script!.text.replace(/^.* snapshot save .*$/m, lines!.text);
+  const [setup, lines] = blocksOf('snapshots', 'With a cluster file');
+  return `${setup!.text}\n${script!.text.replace(/^.* snapshot save .*$/m, lines!.text)}`;
 }
 
 async function saveByCron(host: SetupHost, revision: number): Promise<void> {
