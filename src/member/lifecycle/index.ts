@@ -16,6 +16,7 @@ export { REPORT_HEADER } from '../server/index.ts';
 export type { ProposalTarget, SendProposal } from './autopilot/enrolment.ts';
 export { isSilent } from './autopilot/evidence.ts';
 export { JOIN_MARK_NAME, joinMarkText } from './autopilot/join-mark.ts';
+export { type ArchiveEvidence, obstacleToFounding, obstacleToJoining } from './autopilot/obstacles.ts';
 export type { AutopilotSettings } from './autopilot/settings.ts';
 export { Closing } from './closing.ts';
 export type { Condition, Conflict } from './condition.ts';

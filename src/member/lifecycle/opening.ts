@@ -1,6 +1,6 @@
 /** One run of a member within the process: the ports for its start, and the background loops that run until it is closed. */
 
-import { DiskError } from '../../base/platform/index.ts';
+import { type Clock, DiskError } from '../../base/platform/index.ts';
 import { must } from '../../base/stdx/index.ts';
 import type { Member as ClusterMember } from '../../store/membership/index.ts';
 import {
@@ -14,12 +14,14 @@ import { Autopilot } from './autopilot/autopilot.ts';
 import { Enrolment } from './autopilot/enrolment.ts';
 import type { FoundingParts } from './autopilot/founding.ts';
 import { JoinMark } from './autopilot/join-mark.ts';
+import { type ArchiveEvidence, obstacleToFounding } from './autopilot/obstacles.ts';
 import { hasUrlIn, labelOf } from './autopilot/settings.ts';
 import type { Closing } from './closing.ts';
 import { seekIncarnation } from './incarnation/incarnation-seeker.ts';
 import { admitOwnMembers, keepOutUnpublished } from './incarnation/old-members.ts';
 import { needsRestoreGuard, RestoreGuard } from './incarnation/restore-guard.ts';
 import { SnapshotGuard } from './incarnation/snapshot-guard.ts';
+import { READ_ARCHIVE_AGAIN_MS } from './limits.ts';
 import type { PeerClient, Shared } from './ports.ts';
 import { SpaceKeeper, type SpaceKeeperParts } from './space/space-keeper.ts';
 import type { BootstrapPorts } from './start/bootstrap.ts';
@@ -37,12 +39,25 @@ export class TwinError extends Error {
 
 export type StartPorts = Pick<BootstrapPorts, 'events' | 'incarnation' | 'waiting' | 'enrol' | 'listedUrls'>;
 
+interface StartChecks extends Pick<FoundingParts, 'findToken'>, Pick<Waiting, 'checkPeers'> {
+  readonly readArchive?: (() => Promise<ArchiveEvidence>) | undefined;
+}
+
 type SupervisorEvents = Pick<MemberEvents, 'onFatal' | 'onRemoved'> &
   Pick<ShortageMonitorParts, 'onWithdrawal'>;
 
 function isAloneIn({ machine, options }: Member): boolean {
   const { voters } = machine.confState;
   return voters.length === 1 && voters[0] === options.memberId;
+}
+
+function backupFinder(readArchive: () => Promise<ArchiveEvidence>, clock: Clock): Waiting['findBackup'] {
+  let read: { readonly evidence: ArchiveEvidence; readonly at: number } | undefined;
+  return async () => {
+    if (read === undefined || clock.now() - read.at >= READ_ARCHIVE_AGAIN_MS)
+      read = { evidence: await readArchive(), at: clock.now() };
+    return obstacleToFounding(read.evidence, 'member');
+  };
 }
 
 export class Opening {
@@ -87,14 +102,12 @@ export class Opening {
   }
 
   /** Returns the ports for a start that may have no data. The caller closes `client`. */
-  startPorts(
-    client: PeerClient,
-    { findToken, ...checks }: Pick<FoundingParts & Waiting, 'findToken' | 'findBackup' | 'checkPeers'> = {},
-  ): StartPorts {
+  startPorts(client: PeerClient, { findToken, readArchive, checkPeers }: StartChecks = {}): StartPorts {
     const { incarnation, intention, files } = this.#shared;
     this.#client = client;
     this.#stopAtClosing();
-    const waiting = { waits: this.#waits, poller: this.#newCursor(), report: this.report, ...checks };
+    const findBackup = readArchive && backupFinder(readArchive, this.#shared.clock);
+    const waiting = { waits: this.#waits, poller: this.#newCursor(), report: this.report, findBackup, checkPeers };
     const ports = { events: this.events, incarnation, waiting };
     if (intention === undefined) return ports;
     const enrolment = new Enrolment(intention, {

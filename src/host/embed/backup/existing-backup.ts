@@ -1,6 +1,6 @@
 /** An archive that holds a timeline shows that members without data are not those of a new cluster. */
 import type { Archive } from '../../../member/backup/index.ts';
-import type { Closing } from '../../../member/lifecycle/index.ts';
+import type { ArchiveEvidence, Closing } from '../../../member/lifecycle/index.ts';
 import { backupKeysOf } from '../../cluster-file/index.ts';
 import type { ArchiveConfig } from '../../config/backup.ts';
 import { openArchive } from '../../node/backup/open-archive.ts';
@@ -14,17 +14,14 @@ export function openConfigured(
   return openArchive(location, keyFile, { ...options, keys: clusterFile && backupKeysOf(clusterFile) });
 }
 
-/** Resolves with the reason to create no cluster, or with undefined if the archive is empty. */
-export async function findBackup(backup: ArchiveConfig, closing: Closing): Promise<string | undefined> {
+export async function readArchive(backup: ArchiveConfig, closing: Closing): Promise<ArchiveEvidence> {
   const archive = await openConfigured(backup, { isPatient: false });
   const { url } = archive.store;
-  const start = 'no member has data, and this member creates no empty cluster, because';
   const forget = closing.add(() => archive.store.close());
   try {
-    if ((await archive.timelineIds()).length === 0) return undefined;
-    return `${start} ${url} holds a backup. Mount the volumes, or start the members with --restore-from=${url}. To create an empty cluster, give them another --backup-url`;
+    return { url, timelines: (await archive.timelineIds()).length };
   } catch (error) {
-    return `${start} it cannot tell whether ${url} holds a backup: ${(error as Error).message}. Correct that error, or start the members once without --backup-url`;
+    return { url, error: (error as Error).message };
   } finally {
     forget();
     archive.store.close();

@@ -77,9 +77,9 @@ export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts
       portsWith({ findToken }),
     );
   }
-  const findBackup =
-    backup && (async () => (await import('./existing-backup.ts')).findBackup(backup, parts.closing));
-  return portsWith({ findBackup });
+  const readArchive =
+    backup && (async () => (await import('./existing-backup.ts')).readArchive(backup, parts.closing));
+  return portsWith({ readArchive });
 }
 
 /** A start that only waited for its peers leaves an empty database. Any other is the member's own, and is kept. */

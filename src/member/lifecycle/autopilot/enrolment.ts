@@ -43,6 +43,7 @@ import {
   PROPOSAL_RETRY_MS,
 } from './limits.ts';
 import { isMarked, newMemberId } from './member-id.ts';
+import { obstacleToJoining } from './obstacles.ts';
 import { type AutopilotSettings, hasUrlIn, labelOf, type MemberList, urlsOf } from './settings.ts';
 
 export interface ProposalTarget extends Identity {
@@ -192,7 +193,7 @@ export class Enrolment {
     const namesake = members.find((member) => member.name === name && member !== ownEntry);
     if (!this.#intention.hasList) {
       if (ownEntry === undefined)
-        return (await this.#refusalWithoutList(situation, namesake)) ?? this.#add(situation);
+        return (await this.#refusalWithoutList(situation)) ?? this.#add(situation);
     } else if (namesake !== undefined) {
       if (!this.#isGone(namesake)) {
         const text = `another member is named ${name}, and this member replaces it only after it has been unreachable for some time at ${namesake.peerUrls.join()}`;
@@ -221,19 +222,11 @@ export class Enrolment {
   }
 
   /** Resolves with why this member must not add itself to a cluster without a list, if so. */
-  async #refusalWithoutList(
-    { answers, view }: Situation,
-    namesake: ClusterMember | undefined,
-  ): Promise<string | undefined> {
+  async #refusalWithoutList({ answers: responses, view }: Situation): Promise<string | undefined> {
     if ((await this.#parts.mark?.read()) === undefined)
       return 'this host is not a member of the cluster. If it has been removed, disable it. To add it, run "quoin join"';
-    if (namesake !== undefined)
-      return `member ${labelOf(namesake)} at ${namesake.peerUrls.join()} has the same name. Stop this member and repeat "quoin join", which chooses another`;
-    // One more voter beside a dead one tolerates no further failure. A member that replaces itself adds none.
-    const silent =
-      this.#former === undefined && votersOf(view).find((voter) => isSilent(answers, view, voter));
-    if (!silent) return undefined;
-    return `the voter ${labelOf(silent)} does not respond. Start it, or remove it with "quoinctl member remove ${silent.name || silent.id.toString(16)}"`;
+    const isReplacing = this.#former !== undefined;
+    return obstacleToJoining({ ...this.#settings, responses, view, isReplacing }, 'member');
   }
 
   #observe(responses: PeerResponses, view: RunningResponse): void {

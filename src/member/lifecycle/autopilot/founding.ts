@@ -2,7 +2,6 @@
 import { type FirstStart, type FirstStartPorts, foundingOf, type Waiting } from '../start/first-start.ts';
 import { unconfirmed, waitingForFounders } from '../start/never-ran.ts';
 import type { PeerResponses } from '../start/peer-poller.ts';
-import { EVIDENCE_MS } from './limits.ts';
 import type { AutopilotSettings, MemberList } from './settings.ts';
 
 export interface FoundingParts extends FirstStartPorts {
@@ -18,7 +17,6 @@ export class Founding {
   readonly #parts: FoundingParts;
   /** The token of the cluster that this member would create. Undefined until it is known to be free to create one. */
   #token: string | undefined;
-  #backup: { readonly at: number; readonly finding: string } | undefined;
 
   constructor(settings: AutopilotSettings, parts: FoundingParts) {
     this.#settings = settings;
@@ -77,7 +75,7 @@ export class Founding {
 
   /** Resolves with undefined if the token that was offered is still the right one. */
   async #findToken(): Promise<string | undefined> {
-    const { clock, findToken, waiting } = this.#parts;
+    const { findToken, waiting } = this.#parts;
     const offered = this.#token;
     if (findToken !== undefined) {
       this.#token = await findToken();
@@ -86,14 +84,9 @@ export class Founding {
         : 'waiting until all initial members have selected the same backup state; if this continues, give them all the same --restore-to-revision';
     }
     if (offered !== undefined) return undefined;
-    if (this.#backup === undefined || clock.now() - this.#backup.at >= EVIDENCE_MS) {
-      const finding = await waiting.findBackup?.();
-      this.#backup = finding === undefined ? undefined : { at: clock.now(), finding };
-    }
-    if (this.#backup === undefined) this.#token = this.#settings.token;
-    return (
-      this.#backup?.finding ??
-      'the backup archive is empty; waiting until all initial members have confirmed that the cluster is new'
-    );
+    const obstacle = await waiting.findBackup?.();
+    if (obstacle !== undefined) return obstacle;
+    this.#token = this.#settings.token;
+    return 'the backup archive is empty; waiting until all initial members have confirmed that the cluster is new';
   }
 }

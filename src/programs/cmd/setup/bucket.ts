@@ -39,17 +39,17 @@ async function withArchive<T>(
   return work(archive).finally(() => archive.store.close());
 }
 
-/** Lists the archive and writes to it, as the member's user. Resolves with true if it holds a backup. */
-export async function tryBackup(file: ClusterFile, { service }: Host): Promise<boolean> {
-  if (file.backupUrl === undefined) return false;
-  const trial = async (archive: Archive): Promise<boolean> => {
+/** Lists the archive and writes to it, as the member's user. Resolves with the number of its timelines. */
+export async function tryBackup(file: ClusterFile, { service }: Host): Promise<number> {
+  if (file.backupUrl === undefined) return 0;
+  const trial = async (archive: Archive): Promise<number> => {
     const name = `write-test-${crypto.randomUUID()}`;
     await archive.store.put(name, new Uint8Array(1));
     // A bucket may forbid deleting, and then keeps its backups for ever.
     await archive.store
       .delete(name)
       .catch((error: Error) => console.error(`warning: old backups cannot be deleted: ${error.message}`));
-    return (await archive.timelineIds()).length > 0;
+    return (await archive.timelineIds()).length;
   };
   const location = locationOf(file.backupUrl, 'backup-url');
   if (location.kind === 'folder') service?.refuseHidden(location.path);

@@ -18,7 +18,7 @@ import { Server } from '../../../host/embed/server.ts';
 import { SYSTEM } from '../../../host/embed/supervision.ts';
 import type { Location } from '../../../host/node/backup/location.ts';
 import { REVISION_STEP, START_WITH } from '../../../member/backup/index.ts';
-import { isRunning } from '../../../member/lifecycle/index.ts';
+import { isRunning, obstacleToFounding } from '../../../member/lifecycle/index.ts';
 import { computeMemberId } from '../../../store/membership/index.ts';
 import { targetOf } from '../../tool/archive-flags.ts';
 import { CommandError } from '../../tool/command-error.ts';
@@ -177,11 +177,9 @@ async function check(
   old: ClusterFile | undefined,
 ): Promise<void> {
   if (old !== undefined) await refuseLeader(old, host, old.peerUrls);
-  if ((await tryBackup(file, host)) && restore === undefined) {
-    throw new CommandError(
-      `${file.backupUrl} holds a backup, so this would be a second cluster. To add this host to the first, run "quoin join". To restore it, use --restore-from and --cluster-file. For a new cluster, choose another --backup-url`,
-    );
-  }
+  const archive = { url: file.backupUrl ?? '', timelines: await tryBackup(file, host) };
+  const obstacle = restore === undefined ? obstacleToFounding(archive, 'command') : undefined;
+  if (obstacle !== undefined) throw new CommandError(obstacle);
   if (restore !== undefined && !isSnapshot(restore.location) && old !== undefined)
     await refuseGrowingArchive(restore, file);
   host.service?.stop();

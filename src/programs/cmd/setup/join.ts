@@ -12,6 +12,7 @@ import {
   isSilent,
   JOIN_MARK_NAME,
   joinMarkText,
+  obstacleToJoining,
   type PeerResponses,
   type RunningResponse,
   tokenHash,
@@ -59,19 +60,11 @@ async function findCluster(peers: Peers, urls: readonly string[], { token }: Clu
 /** `others` are the members at other addresses. */
 function refuseConflicts({ responses, view }: Found, others: readonly Member[], host: Host): void {
   const own = view.cluster.members.find((member) => !others.includes(member));
-  const silent = others.find((member) => !member.isLearner && isSilent(responses, view, member));
-  if (silent !== undefined && own === undefined) {
-    throw new CommandError(
-      `the voter ${silent.name} at ${silent.peerUrls.join()} does not respond, and a cluster should not grow beside it. Start it, or remove it with "quoinctl --cluster-file FILE member remove ${silent.name || silent.id.toString(16)}"`,
-    );
-  }
   if (own !== undefined && !isSilent(responses, view, own))
     throw new CommandError(`the member ${own.name} runs at ${host.peerUrl}. Correct --address`);
-  const namesake = others.find(({ name }) => name === host.name);
-  if (namesake !== undefined)
-    throw new CommandError(
-      `the member at ${namesake.peerUrls.join()} has the name ${host.name}. Choose another with --name`,
-    );
+  const evidence = { responses, view, name: host.name, peerUrls: [host.peerUrl] };
+  const obstacle = obstacleToJoining({ ...evidence, isReplacing: own !== undefined }, 'command');
+  if (obstacle !== undefined) throw new CommandError(obstacle);
 }
 
 /** Resolves with the number of voters that the cluster will have. */
