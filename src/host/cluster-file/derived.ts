@@ -24,6 +24,11 @@ export function backupKeysOf(file: Pick<ClusterFile, 'secret' | 'oldBackupKeys'>
   return [derive(file, 'backup key', 32), ...file.oldBackupKeys];
 }
 
+/** The keys that seal a replacement record: those of the secrets in the file, and none of a former secret. The first seals. */
+export function recordKeysOf(file: ClusterFile): Buffer[] {
+  return [derive(file, 'backup key', 32)];
+}
+
 /** The 64 extra bits make the remainder practically uniform (FIPS 186-5, A.2.1). */
 export function authorityKeyOf(file: Secret, authority: Authority): webcrypto.JsonWebKey {
   const number = BigInt(`0x${derive(file, `${authority} ca`, 40).toString('hex')}`);

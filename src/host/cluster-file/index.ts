@@ -15,4 +15,4 @@ export {
   parseClusterFile,
   readClusterFile,
 } from './cluster-file.ts';
-export { type Authority, backupKeysOf, rootPasswordOf } from './derived.ts';
+export { type Authority, backupKeysOf, recordKeysOf, rootPasswordOf } from './derived.ts';

@@ -8,7 +8,6 @@
 import { readFileSync } from 'node:fs';
 import { FlagError, type ParsedFlags, parseFlags } from '../../base/flags/go-flags.ts';
 import { flagSuggestion, similarNames } from '../../base/flags/suggestions.ts';
-import type { LogSink } from '../../base/platform/index.ts';
 import { fileText, must, NOT_TEXT } from '../../base/stdx/index.ts';
 import type { RateLimits } from '../../member/api/index.ts';
 import {
@@ -125,17 +124,8 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly hostWhitelist: readonly string[];
   /** Undefined: the first members are listed. */
   readonly discovery: Discovery | undefined;
-  /**
-   * Defined while `quoin init` creates the data. The member then serves no client, uploads no backup, and gives root the
-   * configured password. `checkFormerMembers` rejects if a state whose members had these peer URLs must not be restored.
-   * `noteToken` gets the token of a restored cluster, which also depends on its source, before any of its data is written.
-   */
-  readonly setup?: {
-    checkFormerMembers(peerUrls: readonly string[]): Promise<void>;
-    noteToken(token: string): Promise<void>;
-    /** Gets the lines of the restore, apart from the server's others. */
-    readonly restoreLog: LogSink;
-  };
+  /** Set while `quoin init` creates the data. The member then serves no client, uploads no backup, and gives root the configured password. */
+  readonly setup?: true;
   /** Undefined if the autopilot is off. */
   readonly autopilot: AutopilotConfig | undefined;
   readonly featureGates: FeatureGates['gates'];

@@ -33,7 +33,11 @@ function requestOf<T>(kind: RequestKind, type: MessageType<T>, fields: Partial<T
   return { kind, body: type.toBytes(type.create(fields)) };
 }
 
-async function hasPassword(auth: AuthStore, password: string, hasher: PasswordHasher): Promise<boolean> {
+export async function hasPassword(
+  auth: AuthStore,
+  password: string,
+  hasher: PasswordHasher,
+): Promise<boolean> {
   const root = auth.user(ROOT);
   return root !== undefined && !root.noPassword && hasher.matches(password, root.passwordHash);
 }

@@ -40,7 +40,7 @@ import { readMemory } from '../node/runtime/memory-limit.ts';
 import type { Profiling } from '../profiling/index.ts';
 import type { Tracing } from '../tracing/index.ts';
 import type { Audit } from './audit.ts';
-import { backupOf, standBy, startPortsOf } from './backup/hooks.ts';
+import { backupOf, recordsOf, standBy, startPortsOf } from './backup/hooks.ts';
 import type { MemberConsole } from './console/member-console.ts';
 import { startProfiling, startTracing } from './diagnostics.ts';
 import { type InspectionSetup, type OpenInspection, openInspection } from './inspection.ts';
@@ -209,6 +209,7 @@ export class Server {
       clock: serverClock,
       sink: log,
       readMemory: () => readMemory(config.memoryLimitBytes),
+      openRecords: recordsOf(config),
       onFailure,
       openFiles: async (closing) => {
         const storage = await openStorage(this.#config, log, closing);
@@ -346,7 +347,7 @@ export class Server {
     await requireRootPassword(config, member, log, closing);
     if (closing.hasBegun || member.hasFailed || config.setup !== undefined) return;
     api.inspection.start();
-    backup?.start();
+    opening.whenFreeToUpload(() => backup?.start());
     open.serve((endOpenCalls) => {
       profiling?.close();
       return clientListeners.close(member.hasFailed ? 0 : member.requestTimeoutMs, endOpenCalls);

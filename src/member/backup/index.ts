@@ -16,7 +16,7 @@ export {
   RefusedError,
   type RestoreFault,
 } from './errors.ts';
-export type { Point } from './format/names.ts';
+export { headName, type Point } from './format/names.ts';
 export type { Timeline } from './format/records.ts';
 export { END_TOLERANCE_MS, REVISION_STEP } from './limits.ts';
 export type {
@@ -32,7 +32,14 @@ export { choose, hasHadTime, isRecent, named, originText, type Target } from './
 export { type Followed, Follower } from './read/follower.ts';
 export { comesAfter, currentOf, isForked, relativesOf, replaces } from './read/forks.ts';
 export { type ArchivedChange, archivedHistory, keysOf } from './read/key-history.ts';
-export { chooseOrigin, type Origin, readOwnArchive, START_WITH, tokenFor } from './read/origin.ts';
+export {
+  chooseOrigin,
+  type Origin,
+  readOwnArchive,
+  SERVER_WORDING,
+  tokenFor,
+  type Wording,
+} from './read/origin.ts';
 export { locate, type ReplayParts, replayTo } from './read/replay.ts';
 export { Replica } from './read/replica.ts';
 export { sizeOf } from './read/size.ts';
@@ -47,9 +54,16 @@ export {
   summarizeAll,
 } from './read/summary.ts';
 export { lostTimelines, type Verified, verifyTimeline } from './read/verify.ts';
+export { replacementName, replacementsOf, withdrawReplacement } from './replacements.ts';
 export type { Lineage, LocalState, Progress } from './write/local-state.ts';
 export { endTimeline, pruneTimeline } from './write/prune.ts';
-export type { BackupSettings, BackupStatus, Skipped } from './write/settings.ts';
+export {
+  type BackupSettings,
+  type BackupStatus,
+  heartbeatMsOf,
+  type Skipped,
+  timingsOf,
+} from './write/settings.ts';
 export { Source } from './write/source.ts';
 export type { UploadReport } from './write/tail.ts';
 export { Uploader } from './write/uploader.ts';

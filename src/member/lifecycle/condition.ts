@@ -5,8 +5,9 @@ export interface Conflict {
   /**
    * `history`: the peer has the same cluster ID, but belongs to another cluster incarnation. `cluster`: the address of
    * a desired member belongs to another cluster. `twin`: two processes use one member's ID or name.
+   * `replaced`: the archive records that a restore has replaced this cluster.
    */
-  readonly kind: 'history' | 'cluster' | 'twin';
+  readonly kind: 'history' | 'cluster' | 'twin' | 'replaced';
   /** A sentence that names the process. */
   readonly text: string;
 }

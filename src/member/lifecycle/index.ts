@@ -5,7 +5,8 @@
  * Start with `supervisor.ts`, which opens and closes the member, and then read `recovery.ts`. The subfolders are
  * `start/` (bootstrapping, joining and restarting), `repair/` (replacing damaged files with data from peers),
  * `autopilot/` (keeping the membership in line with the desired members), `space/` (automatic defragmentation and
- * disarming NOSPACE), `withdrawal/` (a member stops serving for lack of memory) and `incarnation/`.
+ * disarming NOSPACE), `withdrawal/` (a member stops serving for lack of memory), `replacement/` (a
+ * cluster stops serving because a restore has replaced it) and `incarnation/`.
  *
  * Two names in the code need a definition. A "history" is a cluster incarnation: it tells apart separate clusters that
  * have the same cluster ID, as after a restore or `--force-new-cluster`. A "copy" is a preserved data directory in
@@ -33,6 +34,7 @@ export type { DatabaseVolume, IdlePorts, MemberFiles, PeerClient } from './ports
 export { PresenceFile } from './presence-file.ts';
 export { clearDamageMark, DAMAGE_MARK_NAME, damageMarkText, readDamageMark } from './repair/damage-mark.ts';
 export { lastRevision } from './repair/last-write.ts';
+export type { ReplacementRecords } from './replacement/records.ts';
 export {
   type BootstrapOptions,
   type BootstrapPorts,
@@ -43,7 +45,7 @@ export {
 } from './start/bootstrap.ts';
 export { BootstrapError } from './start/bootstrap-error.ts';
 export { AbandonedError, CancellableWait } from './start/cancellable-wait.ts';
-export { type FirstStart, firstStart, type Waiting } from './start/first-start.ts';
+export { type FirstStart, firstStart, foundingOf, type Waiting } from './start/first-start.ts';
 export { type OwnReport, parseReport, tokenHash } from './start/member-report.ts';
 export {
   isRunning,

@@ -23,6 +23,7 @@ import { needsRestoreGuard, RestoreGuard } from './incarnation/restore-guard.ts'
 import { SnapshotGuard } from './incarnation/snapshot-guard.ts';
 import { READ_ARCHIVE_AGAIN_MS } from './limits.ts';
 import type { PeerClient, Shared } from './ports.ts';
+import { ReplacementMonitor } from './replacement/replacement-monitor.ts';
 import { SpaceKeeper, type SpaceKeeperParts } from './space/space-keeper.ts';
 import type { BootstrapPorts } from './start/bootstrap.ts';
 import { AbandonedError, CancellableWait } from './start/cancellable-wait.ts';
@@ -72,6 +73,7 @@ export class Opening {
   readonly #waits: CancellableWait;
   readonly #onWithdrawal: SupervisorEvents['onWithdrawal'];
   #shortage: ShortageMonitor | undefined;
+  #replacement: ReplacementMonitor | undefined;
   #snapshots: SnapshotGuard | undefined;
   #client: PeerClient | undefined;
   #autopilot: Autopilot | undefined;
@@ -107,7 +109,13 @@ export class Opening {
     this.#client = client;
     this.#stopAtClosing();
     const findBackup = readArchive && backupFinder(readArchive, this.#shared.clock);
-    const waiting = { waits: this.#waits, poller: this.#newCursor(), report: this.report, findBackup, checkPeers };
+    const waiting = {
+      waits: this.#waits,
+      poller: this.#newCursor(),
+      report: this.report,
+      findBackup,
+      checkPeers,
+    };
     const ports = { events: this.events, incarnation, waiting };
     if (intention === undefined) return ports;
     const enrolment = new Enrolment(intention, {
@@ -172,6 +180,24 @@ export class Opening {
     await new SpaceKeeper({ ...parts, backend, hasAutopilot, newPoller: () => this.#newCursor() }).start(
       this.#foundNames,
     );
+    this.#lookForReplacement(member);
+  }
+
+  #lookForReplacement(member: Member): void {
+    const { openRecords, files } = this.#shared;
+    const { continuity } = this.report.settings;
+    if (openRecords === undefined || continuity === undefined) return;
+    const records = openRecords(files.folders.memberDir);
+    this.closing.add(() => records.close());
+    const parts = { records, continuity, member, waits: this.#waits, poller: this.#newCursor() };
+    this.#replacement = new ReplacementMonitor({ ...this.#shared, ...parts });
+    this.#follow(this.#replacement.run());
+  }
+
+  /** Calls `start` once the member may write to its archive, unless it is closed first. */
+  whenFreeToUpload(start: () => void): void {
+    if (this.#replacement === undefined) return start();
+    this.#follow(this.#replacement.freeToUpload.then(() => (this.closing.hasBegun ? undefined : start())));
   }
 
   /** Called by the supervisor once the member serves. */
@@ -181,6 +207,7 @@ export class Opening {
     const member = must(report.member, 'a member is attached before it serves');
     const waits = this.#waits;
     this.#shortage?.noteServing();
+    this.#replacement?.noteServing();
     incarnation.peers.endVetting();
     incarnation.noteCaughtUp();
     this.#follow(seekIncarnation({ member, incarnation, report, waits, poller: this.#newCursor() }));

@@ -4,7 +4,7 @@
  */
 
 import { assert, DamageError, includesUrl } from '../../base/stdx/index.ts';
-import { AutomaticActions, ContradictionError, WithdrawalError } from '../server/index.ts';
+import { AutomaticActions, ContradictionError, ReplacedError, WithdrawalError } from '../server/index.ts';
 import { Intention } from './autopilot/intention.ts';
 import { type AutopilotSettings, type MemberList, urlsOf } from './autopilot/settings.ts';
 import { Backoff } from './backoff.ts';
@@ -17,6 +17,8 @@ import { Opening, TwinError } from './opening.ts';
 import type { Environment, IdlePorts, MemberFiles, Shared } from './ports.ts';
 import { Recovery } from './recovery.ts';
 import { clearDamageMark, readDamageMark, writeDamageMark } from './repair/damage-mark.ts';
+import { Continuity } from './replacement/continuity.ts';
+import { readSupersededMark, writeSupersededMark } from './replacement/records.ts';
 import { AbandonedError } from './start/cancellable-wait.ts';
 import { OwnReport, tokenHash } from './start/member-report.ts';
 import { choiceText } from './ways-out.ts';
@@ -59,7 +61,7 @@ export type ServerEnd =
   | { readonly kind: 'failed'; readonly error: Error };
 
 /** Why the member is closed and opened again. */
-type Cause = DamageError | ContradictionError | TwinError | WithdrawalError | 'removed';
+type Cause = DamageError | ContradictionError | ReplacedError | TwinError | WithdrawalError | 'removed';
 
 export class Supervisor<Files extends MemberFiles> {
   /** Resolves when the member has stopped for good, whatever the cause. */
@@ -102,6 +104,7 @@ export class Supervisor<Files extends MemberFiles> {
       trusted: () =>
         settings.authenticatesPeers ? undefined : urlsOf(intention?.wanted ?? settings.initialCluster),
       recoveries: () => this.#recoveries.count,
+      continuity: ports.openRecords && new Continuity(clock),
     });
     ({ promise: this.ended, resolve: this.#end } = Promise.withResolvers<ServerEnd>());
   }
@@ -203,6 +206,10 @@ export class Supervisor<Files extends MemberFiles> {
    * directory. A start with `--force-new-cluster` uses the data as it is.
    */
   async #checkMarks({ disk, folders: { memberDir } }: MemberFiles): Promise<readonly string[]> {
+    if (this.#ports.openRecords !== undefined) {
+      const replacement = await readSupersededMark(disk, memberDir, this.report.settings.token);
+      if (replacement !== undefined) throw new ReplacedError(replacement);
+    }
     if (this.#ports.readMemory !== undefined && !this.#isReturning) {
       if (this.#isForced) await clearWithdrawalMark(disk, memberDir);
       const withdrawal = this.#isForced ? undefined : await readWithdrawalMark(disk, memberDir);
@@ -224,6 +231,8 @@ export class Supervisor<Files extends MemberFiles> {
     // This runs after the member has stopped, when the size of its data is final.
     closing.add(() => {
       const cause = this.#cause;
+      if (cause instanceof ReplacedError)
+        return writeSupersededMark(disk, folders.memberDir, this.report.settings.token, cause.replacement);
       return cause instanceof WithdrawalError
         ? writeWithdrawalMark(disk, folders.memberDir, cause.withdrawal)
         : undefined;
@@ -284,6 +293,8 @@ export class Supervisor<Files extends MemberFiles> {
       } else if (cause instanceof WithdrawalError) {
         await recovery.awaitReturn(cause.withdrawal);
         this.#isReturning = true;
+      } else if (cause instanceof ReplacedError) {
+        await recovery.awaitReinstatement(cause.replacement);
       } else if (cause !== 'removed') {
         this.#waits.note();
         const reason = cause instanceof TwinError ? cause.message : `${cause.message}. ${this.report.choice}`;
@@ -315,7 +326,7 @@ export class Supervisor<Files extends MemberFiles> {
   }
 
   #isRecoverable(error: unknown): error is Exclude<Cause, 'removed'> {
-    const kinds = [DamageError, ContradictionError, TwinError, WithdrawalError];
+    const kinds = [DamageError, ContradictionError, ReplacedError, TwinError, WithdrawalError];
     return kinds.some((kind) => error instanceof kind) && this.#keepsFiles;
   }
 

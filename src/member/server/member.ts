@@ -23,7 +23,7 @@ import type { TurningAway } from './away/turning-away.ts';
 import type { BatchTimes } from './batch-times.ts';
 import type { MemberDescription } from './description.ts';
 import type { Handovers } from './handover/handovers.ts';
-import { ContradictionError } from './incarnation/member-incarnation.ts';
+import { ContradictionError, ReplacedError } from './incarnation/member-incarnation.ts';
 import type { TransferContinuation } from './leadership.ts';
 import type { LeaseKeeper } from './lease/lease-keeper.ts';
 import { READ_RETRY_MS, requestTimeoutFor } from './limits.ts';
@@ -367,7 +367,7 @@ export class Member {
     void this.snapshots.stop();
     void this.#parts.writer.stop();
     this.#giveUp(Reason.STOPPED);
-    const isRecoverable = [DamageError, ContradictionError, WithdrawalError].some(
+    const isRecoverable = [DamageError, ContradictionError, ReplacedError, WithdrawalError].some(
       (kind) => error instanceof kind,
     );
     this.#sink.log(isRecoverable ? 'error' : 'fatal', 'member stopped', { error: error.message });

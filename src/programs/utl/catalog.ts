@@ -20,6 +20,11 @@ export const CATALOG: readonly Listed[] = [
     load: async () => (await import('./commands/backup-prune.ts')).backupPrune,
   },
   {
+    path: ['backup', 'reinstate'],
+    summary: 'Withdraws the record that a restore has replaced a cluster, so that it may serve',
+    load: async () => (await import('./commands/backup-reinstate.ts')).backupReinstate,
+  },
+  {
     path: ['backup', 'verify'],
     summary: 'Replays an archive and compares it with the hashes that the cluster recorded',
     load: async () => (await import('./commands/backup-verify.ts')).backupVerify,

@@ -57,7 +57,7 @@ export const MemberCondition: MessageType<MemberCondition> = new MessageType('qu
 
 /** Another process with which a member must not work. */
 export interface MemberConflict {
-  /** `history`, `cluster` or `twin`. */
+  /** `history`, `cluster`, `twin` or `replaced`. */
   readonly kind: string;
   /** Empty unless the caller has the root role. */
   readonly text: string;

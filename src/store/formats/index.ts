@@ -46,6 +46,7 @@ export {
   isRaisedTo,
   type RecordTarget,
   raiseRevision,
+  snapshotIndex,
   snapshotTerm,
   writeMembership,
 } from './snapshot/snapshot-import.ts';

@@ -88,6 +88,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '两个进程在充当同一个成员',
     `请停止不在成员列表中对等 URL 上的那个进程。要让它成为独立的成员，请给它另一个名字，并对它运行 ${SET_ASIDE}。`,
   ],
+  'cluster-replaced': [
+    '归档中记录着本集群已被一次恢复所取代',
+    '如果要保留本集群，请停止恢复出的集群，并用这些成员的集群文件运行 quoinutl backup reinstate --cluster-file FILE 撤回该记录。否则请停止这些成员，并在它们的主机上用恢复出的集群的文件运行 quoin join。',
+  ],
   'histories-differ': [
     '这些成员的集群 ID 相同，但属于相互独立的集群',
     `请不要删除任何文件，先为仍在服务的每一方保存快照，再决定保留哪一个集群；成员最多的一方未必正确。然后停止其他集群的每个成员，对它运行 ${SET_ASIDE}，再启动它。`,
@@ -338,7 +342,7 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   ],
   'backup-forked': [
     '备份归档出现分叉',
-    '有两个集群写入了同一个归档，恢复时必须指定 --timeline。请为另一个集群设置单独的 --backup-url，并用 quoinutl backup prune 删除它的时间线；如果它是恢复之前的旧集群，请加上 --end-only 以保留其数据。',
+    '有两个集群写入了同一个归档，恢复时必须指定 --timeline。恢复之后，旧集群的主机可能仍在为客户端提供服务，请先停止它们。请为其他集群设置单独的 --backup-url，并用 quoinutl backup prune 删除它的时间线；如果它是恢复之前的旧集群，请加上 --end-only 以保留其数据。',
   ],
   'backup-lost': [
     '先前的备份已从归档中消失',

@@ -67,7 +67,7 @@ const NOTICES: Record<string, Omit<Finding, 'subjects' | 'commands'>> = {
     reason:
       'A restore needs --timeline, and --restore-from cannot start a cluster without --restore-timeline.',
     remedy:
-      'Give the other cluster its own --backup-url. "quoinutl backup list" shows its timeline, and "quoinutl backup prune --timeline ID" deletes it. If that timeline belongs to this cluster as it was before a restore, add --end-only to keep its data.',
+      'After a restore, hosts of the old cluster may still be serving clients, so stop them first. Give any other cluster its own --backup-url. "quoinutl backup list" shows the other timeline, and "quoinutl backup prune --timeline ID" deletes it. If that timeline belongs to this cluster as it was before a restore, add --end-only to keep its data.',
   },
   timeline_lost: {
     severity: 'warning',

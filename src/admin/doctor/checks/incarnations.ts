@@ -12,7 +12,7 @@ export function checkIncarnations(facts: Facts): Finding[] {
   const voices = voicesOf(facts);
   const differing = histories(voices);
   // Members also report a peer of another incarnation as another cluster, and one remedy covers both.
-  return [...(differing.length > 0 ? differing : clusters(voices)), ...twins(voices)];
+  return [...(differing.length > 0 ? differing : clusters(voices)), ...twins(voices), ...replaced(voices)];
 }
 
 /** True if the members may hold unrelated data, so that neither a majority nor the member list proves anything. */
@@ -93,6 +93,24 @@ function clusters(voices: readonly Voice[]): Finding[] {
       reason:
         'The autopilot never merges clusters, so each keeps its own data, with fewer members than desired.',
       remedy: `${split.length > 0 ? '' : MAY_BE_OVER}If the list of desired members has a wrong address, correct it. If the members are meant to be one cluster, decide whose data to keep. Then stop each member of the other clusters, run "quoinutl copies set-aside --data-dir DIR" for it, and start it again.`,
+      commands: [],
+    },
+  ];
+}
+
+function replaced(voices: readonly Voice[]): Finding[] {
+  const [reporters, texts] = reported(voices, 'replaced', 'that record');
+  if (reporters.length === 0) return [];
+  return [
+    {
+      severity: 'error',
+      code: 'cluster-replaced',
+      subjects: labelsOf(reporters),
+      problem: `the archive records that a restore has replaced this cluster (${texts.join('; ')})`,
+      reason:
+        'The restored cluster lacks the writes that this one accepts. This one does not serve after a full stop, or after half a minute without a leader.',
+      remedy:
+        'If this cluster is the one to keep, stop the restored one, and withdraw the record with "quoinutl backup reinstate --cluster-file FILE", using the file of one of these members. Otherwise stop these members, and run "quoin join" on their hosts with the file of the restored cluster.',
       commands: [],
     },
   ];

@@ -1,8 +1,12 @@
 /** The points at which a server's start uses an archive. A server without these flags loads no other backup code. */
 
 import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { LogSink } from '../../../base/platform/index.ts';
-import type { Closing, Opening } from '../../../member/lifecycle/index.ts';
+import { shellWord } from '../../../base/stdx/index.ts';
+import type { Archive } from '../../../member/backup/index.ts';
+import { timingsOf } from '../../../member/backup/write/settings.ts';
+import type { Closing, Opening, ReplacementRecords } from '../../../member/lifecycle/index.ts';
 import { BootstrapError } from '../../../member/lifecycle/index.ts';
 import { obstacleAmong } from '../../../member/server/index.ts';
 import { holdsState } from '../../../store/state-machine/index.ts';
@@ -59,9 +63,33 @@ export async function backupOf(
   return backup && (await import('./member-backup.ts')).openBackup(backup, memberDir, parts);
 }
 
+/** A serving member looks as often as an idle cluster writes its heartbeat. */
+export function recordsOf(config: ServerConfig): ((memberDir: string) => ReplacementRecords) | undefined {
+  const { backup, clusterFile, settings, setup } = config;
+  if (backup === undefined || clusterFile === undefined || setup !== undefined) return undefined;
+  const flags = ['cluster-file', 'backup-credentials']
+    .filter((name) => settings[name])
+    .map((name) => `--${name} ${shellWord(resolve(String(settings[name])))}`);
+  return (memberDir) => {
+    const load = () => import('./replacement-records.ts');
+    let opening: Promise<Archive> | undefined;
+    const open = () =>
+      (opening ??= import('./existing-backup.ts').then((each) =>
+        each.openConfigured(backup, { isPatient: false }),
+      ));
+    return {
+      intervalMs: timingsOf(backup).heartbeatMs,
+      withdrawal: `quoinutl backup reinstate ${flags.join(' ')}`,
+      look: async () => (await load()).lookForRecords(await open(), clusterFile),
+      publish: async () => (await load()).publishRecord(await open(), memberDir),
+      close: () => void opening?.then(({ store }) => store.close()).catch(() => {}),
+    };
+  };
+}
+
 /** Returns the ports for opening the member. An initial member without data restores it first, if it is told to. */
 export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts> {
-  const { restore, backup, setup } = parts.config;
+  const { restore, backup } = parts.config;
   const { folders } = parts.storage;
   const isTold = restore !== undefined && !restore.isStandby && !folders.hasWal;
   const portsWith = (archive: Parameters<Opening['startPorts']>[1]): OpeningPorts => ({
@@ -72,8 +100,7 @@ export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts
     }),
   });
   if (isTold && !(await hasLostLog(parts.storage))) {
-    const log = setup?.restoreLog ?? parts.log;
-    return (await import('./first-start.ts')).startFromArchive({ ...parts, log }, restore, (findToken) =>
+    return (await import('./first-start.ts')).startFromArchive(parts, restore, (findToken) =>
       portsWith({ findToken }),
     );
   }
@@ -83,7 +110,7 @@ export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts
 }
 
 /** A start that only waited for its peers leaves an empty database. Any other is the member's own, and is kept. */
-async function hasLostLog({ folders, openBackend }: MemberStorage): Promise<boolean> {
+export async function hasLostLog({ folders, openBackend }: MemberStorage): Promise<boolean> {
   if (!existsSync(folders.backendPath) || existsSync(restoreFolder(folders))) return false;
   const backend = await openBackend();
   const hasState = holdsState(backend);

@@ -3,24 +3,39 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import type { LogSink } from '../../../base/platform/index.ts';
-import { BackupError, pointText, readOwnArchive, START_WITH } from '../../../member/backup/index.ts';
+import {
+  BackupError,
+  pointText,
+  readOwnArchive,
+  SERVER_WORDING,
+  type Wording,
+} from '../../../member/backup/index.ts';
 import type { FirstStart } from '../../../member/lifecycle/index.ts';
 import { BoltFile } from '../../../store/bolt/index.ts';
 import { readCluster } from '../../../store/formats/index.ts';
-import type { ServerConfig } from '../../config/server-config.ts';
+import type { DataDir } from '../../../store/storage/index.ts';
+import type { ArchiveConfig, RestoreConfig } from '../../config/backup.ts';
 import { restoreFolder } from '../../data-dir/backup/folders.ts';
 import { type ImportedFile, importFile } from '../../data-dir/backup/import-file.ts';
 import { openDatabase } from '../../data-dir/database.ts';
 import { installRestored } from '../../data-dir/restored-log.ts';
 import { FileBoltSource } from '../../node/fs/bolt-source.ts';
-import type { MemberStorage } from '../storage.ts';
 import { openConfigured } from './existing-backup.ts';
 
 const HASH_BYTES = 32;
 
+interface FileRestore {
+  readonly restore: RestoreConfig;
+  readonly backup: ArchiveConfig | undefined;
+  readonly wording?: Wording;
+}
+
 /** Resolves with the file's hash, or rejects with a BackupError if the file must not be restored. */
-export async function checkSnapshotFile(path: string, { restore, backup }: ServerConfig): Promise<string> {
-  if (restore?.target.kind !== 'latest' || restore.timelineId !== '') {
+export async function checkSnapshotFile(
+  path: string,
+  { restore, backup, wording = SERVER_WORDING }: FileRestore,
+): Promise<string> {
+  if (restore.target.kind !== 'latest' || restore.timelineId !== '') {
     throw new BackupError(
       `${path} is a snapshot file, which holds a single state, so no time, revision or timeline can be chosen`,
     );
@@ -32,7 +47,7 @@ export async function checkSnapshotFile(path: string, { restore, backup }: Serve
   if (own !== undefined) {
     throw new BackupError(
       `nothing is restored, because --backup-url may be newer than ${path}: timeline ${own.id} ends at ${pointText(own.last)}. ` +
-        `To restore that backup, ${START_WITH} --restore-from=${backup?.url}. To restore the snapshot, use a new --backup-url`,
+        `To restore that backup, ${wording.retryWith} --restore-from=${backup?.url}. To restore the snapshot, use a new --backup-url`,
     );
   }
   const source = new FileBoltSource(path);
@@ -66,7 +81,7 @@ export function peerUrlsOfSnapshot(path: string): string[] {
 /** Builds the database in the restore directory, which must exist. The log is created last. */
 export async function installSnapshotFile(
   path: string,
-  { folders }: MemberStorage,
+  folders: DataDir,
   start: FirstStart,
   bump: number | undefined,
   log: LogSink,

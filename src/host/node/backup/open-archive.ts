@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { Archive } from '../../../member/backup/index.ts';
+import { Archive, type ObjectStore } from '../../../member/backup/index.ts';
 import { NodeEnvelope } from './envelope.ts';
 import { FolderStore } from './folder-store.ts';
 import { readKeyFile } from './key-file.ts';
@@ -15,10 +15,14 @@ export async function openArchive(
   keyFile: string,
   { keys = [], ...options }: RetryOptions & { readonly keys?: readonly Buffer[] | undefined } = {},
 ): Promise<Archive> {
-  const envelope = new NodeEnvelope([...(keyFile === '' ? [] : readKeyFile(keyFile)), ...keys]);
+  const all = [...(keyFile === '' ? [] : readKeyFile(keyFile)), ...keys];
   const store =
     location.kind === 'folder'
       ? new FolderStore(location.path)
       : await (await import('./s3-store.ts')).S3Store.open(location, options);
-  return new Archive(store, envelope, () => createHash('sha256'));
+  return withKeys(store, all);
+}
+
+export function withKeys(store: ObjectStore, keys: readonly Buffer[]): Archive {
+  return new Archive(store, new NodeEnvelope(keys), () => createHash('sha256'));
 }

@@ -7,7 +7,7 @@ import { conditionMessage } from '../inspection/condition.ts';
 import type { Exposition, Labels } from './exposition.ts';
 
 const PHASES: readonly Condition['phase'][] = ['starting', 'waiting', 'repairing', 'serving'];
-const CONFLICT_KINDS: readonly Conflict['kind'][] = ['history', 'cluster', 'twin'];
+const CONFLICT_KINDS: readonly Conflict['kind'][] = ['history', 'cluster', 'twin', 'replaced'];
 
 /** `member` is undefined while it does not run. */
 export function writeConditionMetrics(
@@ -38,7 +38,7 @@ export function writeConditionMetrics(
   out.series(
     'quoin_conflicts',
     'gauge',
-    'The number of conflicts with other processes in the last minute, by kind: history (a separate cluster with the same cluster ID), cluster (the address of a desired member belongs to another cluster) or twin (two processes use one name or ID).',
+    'The number of conflicts with other processes in the last minute, by kind: history (a separate cluster with the same cluster ID), cluster (the address of a desired member belongs to another cluster), twin (two processes use one name or ID) or replaced (the archive records that a restore has replaced this cluster).',
     CONFLICT_KINDS.map((kind) => [{ kind }, condition.conflicts.filter((each) => each.kind === kind).length]),
   );
   out.gauge('quoin_copies', 'The number of preserved data directories, in copies/.', condition.copies.count);

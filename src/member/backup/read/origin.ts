@@ -7,8 +7,13 @@ import { currentOf } from './forks.ts';
 import { locate } from './replay.ts';
 import { pointText, restoredRevision, type Summary, summarize, summarizeAll } from './summary.ts';
 
-/** Introduces a flag in the advice of a refused restore. A command that restores puts its own words in its place. */
-export const START_WITH = 'start the members with';
+/** How the advice of a refused restore introduces a flag, and how the flags that choose a state begin. */
+export interface Wording {
+  readonly retryWith: string;
+  readonly flagPrefix: string;
+}
+
+export const SERVER_WORDING: Wording = { retryWith: 'start the members with', flagPrefix: '--restore-' };
 
 /** Where in an archive a new cluster begins. */
 export interface Origin {
@@ -37,12 +42,13 @@ export interface OriginRequest {
   readonly own: { readonly url: string; readonly archive: Archive | undefined } | undefined;
   readonly now: number;
   readonly warn: (message: string) => void;
+  readonly wording?: Wording | undefined;
 }
 
 /** Rejects with a BackupError if there is no such state, or if restoring it would discard a newer one. */
 export async function chooseOrigin(
   archive: Archive,
-  { target, timelineId, own, now, warn }: OriginRequest,
+  { target, timelineId, own, now, warn, wording = SERVER_WORDING }: OriginRequest,
 ): Promise<{ readonly summary: Summary; readonly origin: Origin }> {
   const ownSummaries = own?.archive && (await readOwnArchive(own.archive));
   const source = await summarizeAll(archive);
@@ -51,7 +57,7 @@ export async function chooseOrigin(
   const flags =
     target.kind === 'latest' && timelineId === '' ? undefined : JSON.stringify([target, timelineId]);
   if (own !== undefined)
-    refuseOlderState(ownSummaries ?? source, own.url, { source, chosen: summary, revision, flags });
+    refuseOlderState(ownSummaries ?? source, own.url, { source, chosen: summary, revision, flags }, wording);
   const timeline = summary.timeline.id;
   return { summary, origin: { timeline, index, revision, newRevision: restoredRevision(source), flags } };
 }
@@ -81,6 +87,7 @@ function refuseOlderState(
   own: readonly Summary[],
   url: string,
   { source, chosen, revision, flags }: Restoring,
+  { retryWith, flagPrefix: prefix }: Wording,
 ): void {
   const sourceOf = (id: string | undefined): Summary | undefined =>
     source.find(({ timeline }) => timeline.id === id);
@@ -93,7 +100,7 @@ function refuseOlderState(
   if (newer !== undefined) {
     throw new BackupError(
       `nothing is restored, because --backup-url has a newer backup than --restore-from: timeline ${newer.id} ends at ${pointText(newer.last)}. ` +
-        `To restore the newer backup, ${START_WITH} --restore-from=${url}. To restore the older state, use a new --backup-url`,
+        `To restore the newer backup, ${retryWith} --restore-from=${url}. To restore the older state, use a new --backup-url`,
     );
   }
   const isUsed = ({ timeline: { parent }, last }: Summary): boolean => {
@@ -107,6 +114,6 @@ function refuseOlderState(
   if (used === undefined) return;
   throw new BackupError(
     `nothing is restored, because this state of timeline ${chosen.id} was restored before, and timeline ${used.id} continues it to ${pointText(used.last)}. ` +
-      'For the latest state, remove --restore-to-time, --restore-to-revision and --restore-timeline. To restore the older state again, use "quoinutl restore"',
+      `For the latest state, remove ${prefix}to-time, ${prefix}to-revision and ${prefix}timeline. To restore the older state again, use "quoinutl restore"`,
   );
 }

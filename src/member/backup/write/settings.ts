@@ -1,6 +1,6 @@
 /** The settings of a backup, the timings that follow from them, and what it reports. */
 import type { RestoreFault } from '../errors.ts';
-import type { Verification } from '../format/records.ts';
+import type { Head, Verification } from '../format/records.ts';
 
 export interface BackupSettings {
   /** How often new entries are uploaded. */
@@ -40,6 +40,12 @@ export function timingsOf({ intervalMs }: BackupSettings): Timings {
     taskPauseMs: 10 * intervalMs,
     stopMs: 3000,
   };
+}
+
+/** How often the idle writer of this head shows that it runs. The head has only its `pollMs`, and that of release 0.3 not even that. */
+export function heartbeatMsOf(head: Head | undefined): number {
+  const { lookMs = 10_000 } = head ?? {};
+  return Math.max(6 * Math.min(lookMs, 10_000), lookMs);
 }
 
 /** Why a scheduled verification has no result. */

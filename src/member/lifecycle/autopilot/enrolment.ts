@@ -192,8 +192,7 @@ export class Enrolment {
     this.#former = ownEntry ?? this.#former;
     const namesake = members.find((member) => member.name === name && member !== ownEntry);
     if (!this.#intention.hasList) {
-      if (ownEntry === undefined)
-        return (await this.#refusalWithoutList(situation)) ?? this.#add(situation);
+      if (ownEntry === undefined) return (await this.#refusalWithoutList(situation)) ?? this.#add(situation);
     } else if (namesake !== undefined) {
       if (!this.#isGone(namesake)) {
         const text = `another member is named ${name}, and this member replaces it only after it has been unreachable for some time at ${namesake.peerUrls.join()}`;

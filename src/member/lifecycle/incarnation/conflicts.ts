@@ -3,14 +3,17 @@ import type { Clock, LogSink } from '../../../base/platform/index.ts';
 import type { Conflict } from '../condition.ts';
 import { CONFLICT_CHARACTERS_MAX, CONFLICT_MS, CONFLICTS_MAX } from '../limits.ts';
 
-const MESSAGES: Readonly<Record<Conflict['kind'], string>> = {
+/** A replacement lasts as long as its record, so the report holds it. */
+type Kind = Exclude<Conflict['kind'], 'replaced'>;
+
+const MESSAGES: Readonly<Record<Kind, string>> = {
   history: 'a peer has another history',
   cluster: 'a wanted address belongs to another cluster',
   twin: 'two processes use one name or ID',
 };
 
 /** Logged with each message, whose wording is fixed because operators' alerts may match it. */
-const DETAILS: Readonly<Record<Conflict['kind'], string>> = {
+const DETAILS: Readonly<Record<Kind, string>> = {
   history:
     'the peer belongs to a separate cluster with the same cluster ID. This happens after a second bootstrap, a restore, or --force-new-cluster. Each cluster may have writes that the other lacks',
   cluster:
@@ -21,7 +24,7 @@ const DETAILS: Readonly<Record<Conflict['kind'], string>> = {
 export class Conflicts {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #sink: LogSink;
-  readonly #seen = new Map<string, { readonly kind: Conflict['kind']; seenAt: number; loggedAt: number }>();
+  readonly #seen = new Map<string, { readonly kind: Kind; seenAt: number; loggedAt: number }>();
 
   constructor(clock: Pick<Clock, 'now'>, sink: LogSink) {
     this.#clock = clock;
@@ -29,7 +32,7 @@ export class Conflicts {
   }
 
   /** `remedy` is logged with it. */
-  note(kind: Conflict['kind'], given: string, remedy?: string): void {
+  note(kind: Kind, given: string, remedy?: string): void {
     const now = this.#clock.now();
     const text = given.slice(0, CONFLICT_CHARACTERS_MAX);
     if (!this.#seen.has(text) && this.recent().length >= CONFLICTS_MAX) return;

@@ -10,6 +10,7 @@ import type { Conflicts } from '../incarnation/conflicts.ts';
 import type { Incarnation, SharedIncarnation } from '../incarnation/incarnation.ts';
 import { isRestore, type Restore } from '../incarnation/restored-state.ts';
 import { REASON_CHARACTERS_MAX } from '../limits.ts';
+import type { Continuity } from '../replacement/continuity.ts';
 
 /** The state of the process, and the description of its member if that runs. Ids are in hexadecimal. */
 export interface MemberReport {
@@ -54,6 +55,8 @@ export interface MemberReport {
   readonly lacksDiskRoom?: boolean | undefined;
   /** How much more the database can grow before that is so. */
   readonly spareDiskBytes?: number | undefined;
+  /** The time since its cluster was known to be serving, up to that of a full stop. Undefined if it looks for no replacement record. */
+  readonly pauseMs?: number | undefined;
   /** How far the member has uploaded its backup. */
   readonly backup?: unknown;
   /** The samples of its periodic compaction. */
@@ -81,6 +84,7 @@ export interface ReportSettings {
   /** The peers that the settings name, if peers need no certificate. With auth on, only these may add themselves. */
   readonly trusted: () => readonly string[] | undefined;
   readonly recoveries: () => number;
+  readonly continuity?: Continuity | undefined;
 }
 
 /** The report of this process. Its parts set the fields as the member goes from waiting to running, and back. */
@@ -98,6 +102,8 @@ export class OwnReport {
   /** What a person can do about a member that has no leader because its peers belong to another cluster incarnation. */
   choice = '';
   memoryNeededBytes: number | undefined;
+  /** What the archive records about the replacement of this cluster, and how to withdraw that. */
+  replaced: string | undefined;
   claimsDefragmentation = false;
   claimsHistory = false;
   /** The peer URLs of the members that have dialled this process while it had no member, the latest last. */
@@ -125,6 +131,7 @@ export class OwnReport {
     this.disk = undefined;
     this.obstacle = '';
     this.memoryNeededBytes = undefined;
+    this.replaced = undefined;
     this.claimsDefragmentation = false;
     this.claimsHistory = false;
   }
@@ -159,7 +166,8 @@ export class OwnReport {
       history: incarnation?.id,
       wanted: list && [...list].flatMap(([each, urls]) => urls.map((url) => `${each}=${url}`)),
       isForced,
-      conflicts,
+      conflicts:
+        this.replaced === undefined ? conflicts : [...conflicts, { kind: 'replaced', text: this.replaced }],
       copies,
       recoveries: recoveries(),
       memoryNeededBytes: this.memoryNeededBytes,
@@ -183,8 +191,8 @@ export class OwnReport {
 
   current(): MemberReport {
     const { instance, member } = this;
-    const { token, wanted, trusted } = this.settings;
-    const always = { instance, token, condition: this.condition() };
+    const { token, wanted, trusted, continuity } = this.settings;
+    const always = { instance, token, condition: this.condition(), pauseMs: continuity?.pauseMs };
     if (member === undefined) return { ...always, founds: this.founds?.toString(16) };
     const described = member.describe();
     const { id, leader, hasHistory, heardFrom, hears, isRestored, outline, revision, databaseBytes, memory } =
@@ -240,6 +248,7 @@ export function parseReport(header: string | undefined): MemberReport | undefine
     const isValid =
       typeof report.instance === 'string' &&
       lists.every((list) => list === undefined || Array.isArray(list)) &&
+      (report.pauseMs === undefined || (Number.isFinite(report.pauseMs) && report.pauseMs >= 0)) &&
       (restore === undefined || isRestore(restore)) &&
       (memory === undefined ||
         [memory.dataBytes, memory.leaseBytes, memory.limitBytes].every(Number.isFinite)) &&

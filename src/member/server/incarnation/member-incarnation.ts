@@ -62,3 +62,21 @@ export class ContradictionError extends Error {
     this.leaderIncarnation = leaderIncarnation;
   }
 }
+
+/** A record in the archive that a restore has replaced this cluster. */
+export interface Replacement {
+  readonly id: string;
+  /** A sentence that says when and where. */
+  readonly text: string;
+}
+
+/** The member stops taking part, because its cluster has been replaced. */
+export class ReplacedError extends Error {
+  override readonly name = 'ReplacedError';
+  readonly replacement: Replacement;
+
+  constructor(replacement: Replacement) {
+    super(replacement.text);
+    this.replacement = replacement;
+  }
+}

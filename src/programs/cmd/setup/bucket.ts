@@ -7,18 +7,19 @@ import { openArchive } from '../../../host/node/backup/open-archive.ts';
 import {
   type Archive,
   BackupError,
-  isRecent,
-  REVISION_STEP,
-  restoredRevision,
+  headName,
+  heartbeatMsOf,
+  type Summary,
   summarizeAll,
 } from '../../../member/backup/index.ts';
 import { CommandError } from '../../tool/command-error.ts';
-import { bumpTo } from '../../utl/commands/backup-bump.ts';
-import { statusOfFile } from '../../utl/commands/snapshot-status.ts';
 import type { Host } from './host.ts';
 
-/** A busy cluster uploads every second. */
-const GROWTH_MS = 4000;
+/** An idle cluster writes to its archive once a minute, and may be a quarter of that late. */
+const WAIT_MS_MAX = 75_000;
+/** With a short --backup-interval, an election or a slow upload outlasts that quarter. */
+const LATENESS_MS_MIN = 4000;
+const POLL_MS = 2000;
 
 export function locationOf(url: string, flag: string): Location {
   try {
@@ -26,6 +27,12 @@ export function locationOf(url: string, flag: string): Location {
   } catch (error) {
     throw error instanceof LocationError ? new CommandError(`--${flag} ${error.message}`) : error;
   }
+}
+
+/** A directory is stored by its absolute path, because the member runs elsewhere. */
+export function absoluteUrl(url: string, flag: string): string {
+  const location = locationOf(url, flag);
+  return location.kind === 'folder' ? location.path : url.trim();
 }
 
 type Source = Pick<RestoreConfig, 'location' | 'keyFile'>;
@@ -68,39 +75,44 @@ export async function tryBackup(file: ClusterFile, { service }: Host): Promise<n
   });
 }
 
-/** Resolves with the bump that takes a snapshot above every revision in the old cluster's backup, or undefined if that cannot tell. */
-export async function bumpAboveBackup(
-  snapshot: string,
-  old: ClusterFile,
-  keyFile: string,
-): Promise<number | undefined> {
-  if (old.backupUrl === undefined) return undefined;
-  const summaries = await withArchive(
-    { location: locationOf(old.backupUrl, 'backup-url'), keyFile },
-    old,
-    summarizeAll,
-  ).catch((error: unknown) => {
+/** Resolves with no timelines if the old cluster has no backup that can be read. */
+export async function readOldBackup(old: ClusterFile, keyFile: string): Promise<Summary[]> {
+  if (old.backupUrl === undefined) return [];
+  const location = locationOf(old.backupUrl, 'backup-url');
+  return withArchive({ location, keyFile }, old, summarizeAll).catch((error: unknown) => {
     // The loss of the backup may be the reason for this restore.
     if (!(error instanceof BackupError)) throw error;
     console.error(`warning: the old backup cannot be read: ${error.message}`);
     return [];
   });
-  if (summaries.length === 0) return undefined;
-  return Math.max(REVISION_STEP, bumpTo(restoredRevision(summaries), statusOfFile(snapshot, {}).revision));
 }
 
-export async function refuseGrowingArchive(source: Source, file: ClusterFile): Promise<void> {
-  await withArchive(source, file, async (archive) => {
-    const ends = async () =>
-      (await summarizeAll(archive))
-        .filter((each) => isRecent(each, Date.now()))
-        .map(({ id, last }) => `${id} ${last.index}`);
-    const before = await ends();
-    if (before.length === 0) return;
-    await sleep(GROWTH_MS);
-    if ((await ends()).some((end) => !before.includes(end)))
+/** Resolves with the time until a running cluster would have written to the timeline again. */
+async function overdueInMs({ store }: Archive, { timeline, last, head }: Summary): Promise<number> {
+  // The old cluster's clock may have been behind, but the bucket's is known.
+  const storedAt = (await store.storedAt?.(headName(timeline.id))) ?? 0;
+  const signAt = Math.max(last.time, head?.time ?? 0, storedAt + (store.clockOffsetMs ?? 0));
+  const heartbeatMs = heartbeatMsOf(head);
+  return signAt + heartbeatMs + Math.max(heartbeatMs / 4, LATENESS_MS_MIN) - Date.now();
+}
+
+/** Two clusters with the same CA and passwords would both serve the applications, and the old one may be in another network. */
+export async function refuseLivingArchive(url: string, keyFile: string, file: ClusterFile): Promise<void> {
+  await withArchive({ location: locationOf(url, 'restore-from'), keyFile }, file, async (archive) => {
+    const signOf = ({ id, end }: Summary): string => `${id} ${end.index} ${end.time}`;
+    const before = await summarizeAll(archive);
+    const waits = await Promise.all(before.map((each) => overdueInMs(archive, each)));
+    const waitMs = Math.min(Math.max(...waits), WAIT_MS_MAX);
+    if (waitMs <= 0) return;
+    console.log(
+      `Waiting up to ${Math.ceil(waitMs / 1000)} s for a sign of life from the old cluster in its backup. If you know that all its members are stopped, --no-wait skips this.`,
+    );
+    for (const end = performance.now() + waitMs; performance.now() < end;) {
+      await sleep(Math.max(0, Math.min(POLL_MS, end - performance.now())));
+      if ((await summarizeAll(archive)).every((each) => before.map(signOf).includes(signOf(each)))) continue;
       throw new CommandError(
         `${archive.store.url} still grows, so the old cluster is running, and nothing is restored. Stop all its members first`,
       );
+    }
   });
 }

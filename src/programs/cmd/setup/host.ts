@@ -179,6 +179,15 @@ export class Host {
     return [...new Set([this.dataDir, this.#formerDataDir])].filter(holdsData);
   }
 
+  /** Where the host may have preserved copies. */
+  get memberFolders() {
+    const former = resolve(this.#formerDataDir);
+    return [...new Set([this.dataDir, former])].map((path) => ({
+      ...layoutOf(path, path === former ? this.#presentSetting('wal-dir') : ''),
+      path,
+    }));
+  }
+
   /** True if the present settings agree with the flags, so that what the operator has added to them can stay. */
   get keepsSettings(): boolean {
     const wanted = { name: this.name, 'data-dir': this.dataDir, 'initial-advertise-peer-urls': this.peerUrl };

@@ -1,8 +1,6 @@
 /** `quoin init` draws the secret, and creates the first member's data by running it once, without clients. */
-import { existsSync, statSync } from 'node:fs';
 import type { Arguments } from '../../../base/flags/arguments.ts';
 import { ToolFlagError } from '../../../base/flags/index.ts';
-import type { LogSink } from '../../../base/platform/index.ts';
 import { must, shellWord } from '../../../base/stdx/index.ts';
 import {
   backupKeysOf,
@@ -11,24 +9,20 @@ import {
   newToken,
   readClusterFile,
 } from '../../../host/cluster-file/index.ts';
-import { REVISION_BUMP_MAX, type RestoreConfig } from '../../../host/config/backup.ts';
-import { readServerConfig } from '../../../host/config/server-config.ts';
+import { REVISION_BUMP_MAX } from '../../../host/config/backup.ts';
+import { readServerConfig, type ServerConfig } from '../../../host/config/server-config.ts';
 import { layoutOf } from '../../../host/data-dir/takeover/layout.ts';
 import { Server } from '../../../host/embed/server.ts';
 import { SYSTEM } from '../../../host/embed/supervision.ts';
-import type { Location } from '../../../host/node/backup/location.ts';
-import { REVISION_STEP, START_WITH } from '../../../member/backup/index.ts';
 import { isRunning, obstacleToFounding } from '../../../member/lifecycle/index.ts';
 import { computeMemberId } from '../../../store/membership/index.ts';
-import { targetOf } from '../../tool/archive-flags.ts';
 import { CommandError } from '../../tool/command-error.ts';
-import { StepProgress } from '../../tool/step-progress.ts';
-import { linesOf } from '../../tool/terminal-log.ts';
 import { readIntactLog } from '../../utl/data-dir/stopped-member.ts';
 import { refuseForeignAddress, refuseUsedPorts } from './addresses.ts';
-import { bumpAboveBackup, locationOf, refuseGrowingArchive, tryBackup } from './bucket.ts';
+import { absoluteUrl, tryBackup } from './bucket.ts';
 import { descendsFrom, Host, hasOrigin } from './host.ts';
 import { Peers } from './peers.ts';
+import { Restore, recordReplacement, sharesBackup } from './restore.ts';
 import { startMember } from './start.ts';
 
 const RESTORE_FLAGS = [
@@ -39,13 +33,9 @@ const RESTORE_FLAGS = [
   'to-time',
   'to-revision',
   'restore-bump-revision',
+  'go-back',
+  'no-wait',
 ];
-
-/** A directory is stored by its absolute path, because the member runs elsewhere. */
-function absoluteUrl(url: string, flag: string): string {
-  const location = locationOf(url, flag);
-  return location.kind === 'folder' ? location.path : url.trim();
-}
 
 function newFileOf(given: Arguments, host: Host, old: ClusterFile | undefined): ClusterFile {
   const url = given.isGiven('backup-url') ? given.text('backup-url') : old?.backupUrl;
@@ -56,45 +46,6 @@ function newFileOf(given: Arguments, host: Host, old: ClusterFile | undefined): 
   };
   if (old !== undefined && !given.is('new-secret')) return { ...old, ...places, token: newToken() };
   return newClusterFile({ ...places, oldBackupKeys: old === undefined ? [] : backupKeysOf(old) });
-}
-
-const isSnapshot = (location: Location): boolean =>
-  location.kind === 'folder' && !statSync(location.path).isDirectory();
-
-/** An earlier restore may have raised the old cluster's revision above the snapshot's plus the default. */
-async function bumpOf(
-  given: Arguments,
-  location: Location,
-  old: ClusterFile | undefined,
-  keyFile: string,
-): Promise<number | undefined> {
-  if (given.isGiven('restore-bump-revision')) return given.number('restore-bump-revision');
-  if (old === undefined || location.kind !== 'folder' || !isSnapshot(location)) return undefined;
-  const bump = await bumpAboveBackup(location.path, old, keyFile);
-  if (bump === undefined) {
-    console.error(
-      `warning: if the cluster has been restored since this file was saved, its revisions repeat. In that case give --restore-bump-revision=${2 * REVISION_STEP}, and add a billion for each further restore`,
-    );
-  }
-  return bump;
-}
-
-async function restoreOf(
-  given: Arguments,
-  { backupKeyFile: keyFile }: Host,
-  file: ClusterFile,
-  old: ClusterFile | undefined,
-): Promise<RestoreConfig | undefined> {
-  if (!given.isGiven('restore-from')) return undefined;
-  const url = absoluteUrl(given.text('restore-from'), 'restore-from');
-  const location = locationOf(url, 'restore-from');
-  if (location.kind === 'folder' && !existsSync(url))
-    throw new CommandError(`--restore-from: ${url} does not exist`);
-  // Without the old file there is no key, and an archive can be read only if it is not encrypted.
-  const clusterFile = given.isGiven('cluster-file') ? file : undefined;
-  const choice = { target: targetOf(given), timelineId: given.text('timeline') };
-  const bumpRevision = await bumpOf(given, location, old, keyFile);
-  return { url, location, keyFile, clusterFile, ...choice, isStandby: false, bumpRevision };
 }
 
 /** Two clusters with the same CA and passwords would both serve the applications. */
@@ -114,56 +65,37 @@ async function refuseLeader(old: ClusterFile, host: Host, urls: readonly string[
   );
 }
 
-/** Shows the progress of a restore, and all its warnings. */
-function restoreLog(progress: StepProgress): LogSink {
-  return {
-    log(level, message, fields = {}) {
-      const share = 'percent' in fields ? Number(fields['percent']) / 100 : undefined;
-      if (level === 'info') progress.show('restoring the data', share);
-      else if (level !== 'debug') progress.warn(linesOf({ message, fields }).join('. '));
-    },
-  };
+/** The settings with which the member runs once, alone and without clients, so that root gets its password. */
+function setupConfigOf(host: Host): ServerConfig {
+  const settings = Object.entries({ ...host.settings(), 'cluster-file': host.draftPath });
+  const command = readServerConfig(
+    settings.map(([name, value]) => `--${name}=${value}`),
+    {},
+  );
+  const config = must(command.kind === 'run' ? command.config : undefined, 'settings make a member run');
+  return { ...config, autopilot: undefined, backup: undefined, setup: true };
 }
 
 /** Resolves with the other peer URLs of the restored state. A second run completes the data of one that was interrupted. */
 async function createData(
   host: Host,
-  restore: RestoreConfig | undefined,
+  restore: Restore | undefined,
   old: ClusterFile | undefined,
 ): Promise<readonly string[]> {
-  const settings = { ...host.settings(), 'cluster-file': host.draftPath };
-  const command = readServerConfig(
-    Object.entries(settings).map(([name, value]) => `--${name}=${value}`),
-    {},
-  );
-  const config = must(command.kind === 'run' ? command.config : undefined, 'settings make a member run');
+  const config = setupConfigOf(host);
+  const server = new Server({ config, log: { log() {} } });
   let former: readonly string[] = [];
-  const checkFormerMembers = async (peerUrls: readonly string[]): Promise<void> => {
-    former = [...new Set(peerUrls)].filter((url) => url !== host.peerUrl);
-    if (old !== undefined) await refuseLeader(old, host, former);
-  };
-  const progress = new StepProgress();
-  const server = new Server({
-    config: {
-      ...config,
-      autopilot: undefined,
-      backup: restore && config.backup,
-      restore,
-      setup: {
-        checkFormerMembers,
-        noteToken: (token) => host.noteRestoredToken(token),
-        restoreLog: restoreLog(progress),
-      },
-    },
-    log: { log() {} },
-  });
   try {
+    await restore?.write(config, async (peerUrls) => {
+      former = [...new Set(peerUrls)].filter((url) => url !== host.peerUrl);
+      if (old !== undefined) await refuseLeader(old, host, former);
+    });
     await server.start();
   } catch (error) {
     host.clearUnfinishedRestore();
-    throw new CommandError((error as Error).message.replaceAll(START_WITH, 'repeat this command with'));
+    if (!host.hasData) host.abandon();
+    throw new CommandError((error as Error).message);
   } finally {
-    progress.clear();
     await server.close();
   }
   return former;
@@ -173,18 +105,17 @@ async function createData(
 async function check(
   host: Host,
   file: ClusterFile,
-  restore: RestoreConfig | undefined,
+  restore: Restore | undefined,
   old: ClusterFile | undefined,
 ): Promise<void> {
   if (old !== undefined) await refuseLeader(old, host, old.peerUrls);
   const archive = { url: file.backupUrl ?? '', timelines: await tryBackup(file, host) };
   const obstacle = restore === undefined ? obstacleToFounding(archive, 'command') : undefined;
   if (obstacle !== undefined) throw new CommandError(obstacle);
-  if (restore !== undefined && !isSnapshot(restore.location) && old !== undefined)
-    await refuseGrowingArchive(restore, file);
   host.service?.stop();
   await refuseUsedPorts(host.listening);
   await refuseForeignAddress(host.addresses, host.listening);
+  await restore?.check();
 }
 
 /** Resolves with the file of an interrupted command, if that has created the present data. The member's ID follows from the token. */
@@ -240,23 +171,25 @@ async function create(given: Arguments, host: Host, old: ClusterFile | undefined
     );
   }
   const file = draft !== undefined && isSame(draft) ? draft : fresh;
-  const restore = await restoreOf(given, host, file, old);
+  if (file === fresh) host.refuseOccupied(old && file);
+  const from = given.text('restore-from');
+  using restore = from && file === fresh ? await Restore.open({ given, host, file, old }) : undefined;
   if (file === fresh) {
-    host.refuseOccupied(old && file);
     await check(host, file, restore, old);
     await host.begin(file, origin);
   }
-  const former = await createData(host, restore, old).catch((error: unknown) => {
-    if (!host.hasData) host.abandon();
-    throw error;
-  });
+  const former = await createData(host, restore, old);
+  const isRecorded = old !== undefined && sharesBackup(file, old);
+  if (isRecorded) await recordReplacement(host, file, old);
   await host.dropWalDir();
   await host.commit(file);
   console.log(
-    restore === undefined
-      ? 'The cluster has been created.'
-      : `The cluster has been restored from ${restore.url}.`,
+    `The cluster has been ${from ? `restored from ${absoluteUrl(from, 'restore-from')}` : 'created'}.`,
   );
+  if (isRecorded)
+    console.log(
+      'Once it serves, it records in the backup that it has replaced the old cluster, whose members stop when they read that.',
+    );
   if (old !== undefined && former.length > 0) {
     console.log(
       `Keep the old members stopped until they join again, or they could serve old data: ${former.join(', ')}`,

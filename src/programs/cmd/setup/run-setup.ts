@@ -66,6 +66,8 @@ export const SETUP_COMMANDS = {
       ),
       flag('timeline', 'string', 'Timeline to restore, as `quoinutl backup list` shows it'),
       ...TARGET_FLAGS,
+      flag('go-back', 'bool', 'Restore even if this host has a preserved copy with later changes'),
+      flag('no-wait', 'bool', 'Do not wait up to 75 s for a sign of life from the old cluster in its backup'),
     ],
   },
   join: {

@@ -5,6 +5,7 @@ import { CommandError } from '../../tool/command-error.ts';
 import { badArguments, type Command, flag } from '../command.ts';
 import { FOLDER_FLAGS, memberFolders } from '../data-dir/folders.ts';
 import { StoppedMember } from '../data-dir/stopped-member.ts';
+import { COPY_FLAG, chosenFolders } from '../data-dir/with-copies.ts';
 import { writeSnapshotFile } from '../data-dir/write-snapshot.ts';
 
 export const exportSnapshot: Command = {
@@ -17,6 +18,7 @@ export const exportSnapshot: Command = {
       false,
       'Export only the database and ignore the log; use this if the log is damaged',
     ),
+    COPY_FLAG,
     ...FOLDER_FLAGS,
     flag(
       'newest-log',
@@ -36,7 +38,7 @@ export const exportSnapshot: Command = {
       throw badArguments('--database-only and --newest-log are mutually exclusive');
     const folders = await memberFolders(call.text('data-dir'), call.text('wal-dir'));
     const entries = isDatabaseOnly ? 'none' : isNewestLog ? 'all' : 'committed';
-    const member = await StoppedMember.open(folders, call, entries);
+    const member = await StoppedMember.open(await chosenFolders(call, folders), call, entries);
     try {
       const { machine, backend, writesLeftOut } = member;
       if (machine.appliedIndex === 0) throw new CommandError(`${folders.path} holds no data yet`);

@@ -6,7 +6,7 @@ import { CommandError } from '../../tool/command-error.ts';
 import { goQuoted } from '../../tool/go-text.ts';
 import { badArguments, type Command, flag } from '../command.ts';
 import { FOLDER_FLAGS, lockFolders, memberFolders, NEWEST_LOG_FLAG } from '../data-dir/folders.ts';
-import { findCopy, foldersOfCopy } from '../data-dir/with-copies.ts';
+import { COPY_FLAG, chosenFolders } from '../data-dir/with-copies.ts';
 import { writeSnapshotFile } from '../data-dir/write-snapshot.ts';
 import { checkListFormat } from '../output.ts';
 import { LOST_LEASE_TTL_SECONDS, type SalvageReport, salvageMember } from '../salvage/salvage.ts';
@@ -15,12 +15,7 @@ export const salvage: Command = {
   operands: '<filename> --data-dir {data dir}',
   example: 'salvage salvaged.db --data-dir /var/lib/quoin',
   flags: [
-    flag(
-      'copy',
-      'string',
-      '',
-      'Read the preserved data directory with this name instead of the current data',
-    ),
+    COPY_FLAG,
     ...FOLDER_FLAGS,
     flag(
       'disable-auth',
@@ -39,7 +34,6 @@ export const salvage: Command = {
     const folders = await memberFolders(call.text('data-dir'), call.text('wal-dir'));
     if ([folders.memberDir, folders.walDir].some((folder) => isBelow(resolve(path), folder)))
       throw badArguments(`${path} is among the member's own files: name a file elsewhere`);
-    const name = call.text('copy');
     const options = {
       entries: call.is('newest-log') ? 'all' : 'committed',
       disablesAuth: call.is('disable-auth'),
@@ -47,7 +41,7 @@ export const salvage: Command = {
     } as const;
     const lock = await lockFolders(folders, call, { isReader: true });
     try {
-      const source = name === '' ? folders : foldersOfCopy(folders, (await findCopy(folders, name)).name);
+      const source = await chosenFolders(call, folders);
       const report = await salvageMember(source, options, (records) =>
         writeSnapshotFile(records, path, call.log),
       );

@@ -207,11 +207,20 @@ function readMarks(cursor: BoltCursor, marks: Map<string, number>): void {
 
 /** The term of the last entry that the file includes. Returns 0 if the file has none that a cluster can have reached, like those of etcd 3.4. */
 export function snapshotTerm(file: BoltFile): number {
+  return metaNumber(file, 'term');
+}
+
+/** The index of the last entry that the file has applied, or 0 if it is unknown. */
+export function snapshotIndex(file: BoltFile): number {
+  return metaNumber(file, 'consistent_index');
+}
+
+function metaNumber(file: BoltFile, key: string): number {
   for (const cursor = file.bucket(encodeUtf8('meta')); cursor?.next();) {
     const { buf, keyStart, keyEnd, valueEnd } = cursor;
-    if (decodeUtf8(buf, keyStart, keyEnd) !== 'term' || valueEnd - keyEnd !== 8) continue;
-    const term = Number(new DataView(buf.buffer, buf.byteOffset).getBigUint64(keyEnd));
-    return term < 2 ** 52 ? term : 0;
+    if (decodeUtf8(buf, keyStart, keyEnd) !== key || valueEnd - keyEnd !== 8) continue;
+    const value = Number(new DataView(buf.buffer, buf.byteOffset).getBigUint64(keyEnd));
+    return value < 2 ** 52 ? value : 0;
   }
   return 0;
 }

@@ -89,6 +89,7 @@ const CASES: readonly (readonly [string, Facts, ...codes: string[]])[] = [
   ['a refused cluster', withC({ conflicts: [{ kind: 'cluster', text: '' }] }), 'list-spans-clusters'],
   ['one ID under two names', withStranger({ name: 'd' }), 'member-twin'],
   ['a refused twin', withC({ conflicts: [{ kind: 'twin', text: '' }] }), 'member-twin'],
+  ['a replacement record', withC({ conflicts: [{ kind: 'replaced', text: '' }] }), 'cluster-replaced'],
   ['a forced start', withC({ forced: true }), 'force-new-cluster-set'],
   ['a change that the autopilot cannot make', withC({ reason: 'REASON' }), 'autopilot-blocked'],
   ['repairs in a row', withC({ recoveries: 5 }, repeated('repair-log', 5, 1)), 'repairs-repeat'],

@@ -1,0 +1,61 @@
+/**
+ * The records that a restore has replaced a cluster. A withdrawal is a further object, so that it works in a bucket that
+ * forbids deleting and overwriting, and so that writing the record again has no effect.
+ */
+import { encodeUtf8 } from '../../base/stdx/index.ts';
+import { type Archive, collect } from './archive.ts';
+import { ArchiveDamageError, BackupError } from './errors.ts';
+
+const WITHDRAWN = '-withdrawn';
+
+export interface ReplacementRecord {
+  /** The time of the restore. */
+  readonly time: number;
+  /** That of the new cluster's first member. */
+  readonly peerUrl: string;
+}
+
+export interface StoredReplacement extends ReplacementRecord {
+  readonly name: string;
+  readonly isWithdrawn: boolean;
+}
+
+type Hashing = Pick<Archive, 'newSha256'>;
+
+function hashOf({ newSha256 }: Hashing, token: string): string {
+  const hash = newSha256();
+  hash.update(encodeUtf8(token));
+  return hash.digest().subarray(0, 16).toHex();
+}
+
+const folderOf = (archive: Hashing, token: string): string => `replaced/${hashOf(archive, token)}/`;
+
+/** It includes the new token, because a cluster whose record was withdrawn can be replaced again. */
+export function replacementName(archive: Hashing, oldToken: string, newToken: string): string {
+  return folderOf(archive, oldToken) + hashOf(archive, newToken);
+}
+
+/** Resolves with undefined unless the object is sealed with one of the archive's keys. */
+function readAuthentic<T>(archive: Archive, name: string): Promise<T | undefined> {
+  return archive.readRecord<T>(name).catch((error: unknown) => {
+    const isForeign = error instanceof BackupError && error.fault?.cause === 'key';
+    return isForeign || error instanceof ArchiveDamageError ? undefined : Promise.reject(error);
+  });
+}
+
+/** `archive` must have only the keys that may seal a record about the cluster with this token. */
+export async function replacementsOf(archive: Archive, token: string): Promise<StoredReplacement[]> {
+  const names = await collect(archive.store.list(folderOf(archive, token)));
+  const found: StoredReplacement[] = [];
+  for (const name of names.filter((each) => !each.endsWith(WITHDRAWN))) {
+    const record = await readAuthentic<ReplacementRecord>(archive, name);
+    if (record === undefined) continue;
+    const withdrawal = names.includes(name + WITHDRAWN) && (await readAuthentic(archive, name + WITHDRAWN));
+    found.push({ ...record, name, isWithdrawn: Boolean(withdrawal) });
+  }
+  return found;
+}
+
+export async function withdrawReplacement(archive: Archive, { name }: StoredReplacement): Promise<void> {
+  await archive.writeRecord(name + WITHDRAWN, {});
+}
