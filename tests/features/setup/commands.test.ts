@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import {
   appendFileSync,
   copyFileSync,
+  cpSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -13,7 +14,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { readClusterFile } from '../../../src/host/cluster-file/index.ts';
+import { clusterFileText, readClusterFile } from '../../../src/host/cluster-file/index.ts';
 import { eventually, tempDir } from '../../support/harness/index.ts';
 import { output, run, SetupHost } from './hosts.ts';
 
@@ -115,7 +116,7 @@ test('a snapshot that is older than a restore gets a revision above that of the 
   await eventually(() => output('quoinutl', [`--cluster-file=${b.file}`, 'backup', 'verify']));
   await b.kill();
 
-  await c.init(restore, `--cluster-file=${b.file}`, '--backup-url=');
+  await c.init(restore, `--cluster-file=${b.file}`, '--backup-url=', '--no-wait');
   assert.equal(await revisionOf(c), 2_000_000_002);
   await c.kill();
   await d.init(restore, `--cluster-file=${c.file}`, '--restore-bump-revision=3000000000');
@@ -157,9 +158,91 @@ test("a restore uses the backup's key of the settings, and never the old log in 
   assert.match(await a.refusal('init', ...restore, '--restore-bump-revision=9007199254740991'), /at most/);
   rmSync(a.dataDir, { recursive: true });
   assert.match(await a.refusal('join', `--cluster-file=${a.file}`), /still has the log of a member/);
-  await a.init(...restore, '--to-revision=2');
+  await a.init(...restore, '--to-revision=2', '--no-wait');
   assert.match(await a.ctl('get', 'key'), /kept/);
 });
+
+test('a restore refuses beside a copy that is ahead, and its remedy continues the backup', async (t) => {
+  const [a, b] = (await SetupHost.prepare(t, 'ab')) as Four;
+  const archive = tempDir('archive');
+  await a.init(`--backup-url=${archive}`);
+  const [file, list] = [`--cluster-file=${a.file}`, ['backup', 'list']];
+  await a.ctl('put', 'key', 'archived');
+  await eventually(async () => assert.match(await output('quoinutl', [file, ...list]), /to revision 2 /));
+  const early = join(a.folder, 'early');
+  await a.kill();
+  cpSync(archive, early, { recursive: true });
+  appendFileSync(join(dirname(a.file), 'quoin.yml'), 'backup-interval: 100ms\n');
+  await a.start().voters('a');
+  await a.ctl('put', 'key', 'only in the copy');
+  // The cluster is idle and at an address that the file lacks, so only its heartbeat shows it.
+  const elsewhere = join(a.folder, 'elsewhere.quoin');
+  writeFileSync(
+    elsewhere,
+    clusterFileText({ ...readClusterFile(a.file), peerUrls: [`https://${b.address}`] }),
+  );
+  const restore = `--restore-from=${archive}`;
+  await eventually(async () => assert.match(await output('quoinutl', [file, ...list]), /to revision 3 /));
+  const guarded = await run('quoin', b.words('init', restore, `--cluster-file=${elsewhere}`));
+  assert.match(guarded.stdout + guarded.stderr, /^Waiting up to \d+ s .* --no-wait .*\n.*still grows/);
+  await a.kill();
+  rmSync(archive, { recursive: true });
+  renameSync(early, archive);
+  await output('quoinutl', ['copies', 'set-aside', `--data-dir=${a.dataDir}`]);
+
+  const refusal = await a.refusal('init', restore, file, '--no-wait');
+  assert.match(refusal, /is ahead of what would be restored, at revision 3.*\n.*\n.*\n.*--go-back/);
+  // The revision of this file has been raised above the copy's.
+  const raised = join(a.folder, 'raised.db');
+  await output('quoinutl', [file, 'restore', `--output=${raised}`]);
+  assert.match(await a.refusal('init', `--restore-from=${raised}`, file, '--backup-url='), /is ahead/);
+  let printed = '';
+  for (const [, command] of refusal.matchAll(/^ {2}(?:sudo )?(quoin.*)/gm)) {
+    const [tool, ...words] = command!.replace('survivor.db', join(a.folder, 'survivor.db')).split(' ');
+    printed = await output(tool!, words);
+  }
+  assert.match(printed, /^Restored revision 3 /);
+  await a.start().voters('a');
+  assert.match(await a.ctl('get', 'key'), /only in the copy/);
+  await eventually(async () => assert.match(await output('quoinutl', [file, ...list]), /continues/));
+
+  // The first copy is of the cluster before, and is not ahead of this one's backup.
+  await a.ctl('put', 'key', 'after the restore');
+  await a.kill();
+  await output('quoinutl', ['copies', 'set-aside', `--data-dir=${a.dataDir}`]);
+  const older = [`--restore-from=${a.folder}/survivor.db`, file, '--backup-url=', '--no-wait'];
+  assert.match(
+    await a.refusal('init', ...older),
+    /is ahead of what would be restored, at revision 1000000004/,
+  );
+  const { code, stderr } = await run('quoin', a.words('init', ...older, '--go-back'));
+  assert.deepEqual([code, stderr.match(/is ahead of what is restored/g)?.length], [0, 1]);
+});
+
+/** `b` and `c` are a majority of a cluster that a serving one has replaced. */
+async function stopsOldMajority(archive: string, b: SetupHost, c: SetupHost): Promise<void> {
+  await eventually(() => assert.equal(readdirSync(join(archive, 'replaced'), { recursive: true }).length, 2));
+  const stopped = /keeps its files and waits.*has replaced this cluster.*quoinutl backup reinstate/;
+  await Promise.all([b, c].map((host) => host.start().logs(stopped)));
+  const doctor = await run('quoinctl', [
+    `--cluster-file=${b.file}`,
+    `--endpoints=https://${b.address}`,
+    'doctor',
+  ]);
+  assert.match(doctor.stdout, /quoinutl\s+backup\s+reinstate/);
+  await c.kill();
+  renameSync(join(archive, 'replaced'), join(archive, 'unmounted'));
+  await c.start().logs(stopped);
+  renameSync(join(archive, 'unmounted'), join(archive, 'replaced'));
+  assert.doesNotMatch(await output('quoinutl', [`--cluster-file=${b.file}`, 'backup', 'list']), /fork/);
+  await output('quoinutl', [`--cluster-file=${b.file}`, 'backup', 'reinstate']);
+  await b.voters('abc');
+  assert.match(await b.ctl('get', '/app/key'), /kept/);
+  await Promise.all([b.kill(), c.kill()]);
+  // Both clusters may have written to the archive by now.
+  const end = [`--timeline=${readdirSync(join(archive, 'timelines')).sort()[0]}`, '--end-only', '--yes'];
+  await eventually(() => output('quoinutl', [`--cluster-file=${b.file}`, 'backup', 'prune', ...end]));
+}
 
 test('a restore waits for the old cluster to end, keeps or replaces the secret, and continues the backup', async (t) => {
   const [a, b, c, n] = (await SetupHost.prepare(t, 'abcn')) as Four;
@@ -179,7 +262,8 @@ test('a restore waits for the old cluster to end, keeps or replaces the secret, 
   const restore = [`--restore-from=${archive}`, `--cluster-file=${a.file}`];
   assert.match(await n.refusal('init', ...restore), /has a leader|still grows/);
   await Promise.all([b.kill(), c.kill()]);
-  await n.init(...restore);
+  await n.init(...restore, '--no-wait');
+  await stopsOldMajority(archive, b, c);
   assert.match(await n.refusal('init', ...restore, '--new-secret'), /is a member already/);
   const asApp = [
     `--endpoints=https://${n.address}`,
@@ -201,7 +285,7 @@ test('a restore waits for the old cluster to end, keeps or replaces the secret, 
   await Promise.all([n.kill(), c.kill()]);
   await output('quoinutl', ['copies', 'set-aside', `--data-dir=${n.dataDir}`]);
   appendFileSync(join(n.folder, 'etc/quoin.yml'), 'quota-backend-bytes: 5000000000\n');
-  await n.init(`--restore-from=${archive}`, `--cluster-file=${n.file}`, '--new-secret');
+  await n.init(`--restore-from=${archive}`, `--cluster-file=${n.file}`, '--new-secret', '--no-wait');
   assert.match(readFileSync(join(n.folder, 'etc/quoin.yml'), 'utf8'), /quota-backend-bytes/);
   assert.match(await n.ctl('get', '/app/key'), /kept/);
   assert.match(
