@@ -99,14 +99,17 @@ function clusters(voices: readonly Voice[]): Finding[] {
 }
 
 function replaced(voices: readonly Voice[]): Finding[] {
-  const [reporters, texts] = reported(voices, 'replaced', 'that record');
+  const recordOf = ({ condition }: Voice) => condition.conflicts.find(({ kind }) => kind === 'replaced');
+  const reporters = voices.filter(recordOf);
   if (reporters.length === 0) return [];
+  // All members say the same, but only to root.
+  const text = reporters.map((each) => recordOf(each)!.text).find(Boolean);
   return [
     {
       severity: 'error',
       code: 'cluster-replaced',
       subjects: labelsOf(reporters),
-      problem: `the archive records that a restore has replaced this cluster (${texts.join('; ')})`,
+      problem: text ?? 'the archive records that a restore has replaced this cluster',
       reason:
         'The restored cluster lacks the writes that this one accepts. This one does not serve after a full stop, or after half a minute without a leader.',
       remedy:
