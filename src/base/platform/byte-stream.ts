@@ -1,3 +1,4 @@
+import type { ClientCertificate } from './client-certificate.ts';
 import type { FailureKind } from './failure.ts';
 
 /**
@@ -40,12 +41,4 @@ export interface ByteStreamHandlers {
   onDrain(): void;
   /** Called when the stream has closed; nothing is called afterwards. `reason`, if known, is for logs. */
   onClose(reason?: string): void;
-}
-
-/** A certificate by which a client logs in. */
-export interface ClientCertificate {
-  /** Its common name, or '' if it has none. */
-  readonly name: string;
-  /** The role that its user must hold. Only those that a cluster file has issued need one. */
-  readonly role?: string;
 }

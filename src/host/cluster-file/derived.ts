@@ -33,12 +33,17 @@ export function backupKeyOf(secret: Buffer): Buffer {
 
 /** The first key encrypts, and all of them decrypt. */
 export function backupKeysOf(file: Secrets & Pick<ClusterFile, 'oldBackupKeys'>): Buffer[] {
-  return [...secretsOf(file).map(backupKeyOf), ...file.oldBackupKeys];
+  return [...recordKeysOf(file), ...file.oldBackupKeys];
 }
 
 /** True if the file has once had the secret, and keeps only its key of the backup. */
 export function hasDropped({ oldBackupKeys }: ClusterFile, secret: Buffer): boolean {
   return oldBackupKeys.some((key) => key.equals(backupKeyOf(secret)));
+}
+
+/** The keys that seal a replacement record: those of the secrets in the file, and none of a dropped secret. The first seals. */
+export function recordKeysOf(file: Secrets): Buffer[] {
+  return secretsOf(file).map(backupKeyOf);
 }
 
 /** The 64 extra bits make the remainder practically uniform (FIPS 186-5, A.2.1). */

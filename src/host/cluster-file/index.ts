@@ -28,6 +28,7 @@ export {
   backupKeysOf,
   hasDropped,
   idOf,
+  recordKeysOf,
   rootPasswordOf,
   secretsOf,
 } from './derived.ts';

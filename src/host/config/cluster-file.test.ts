@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { tempDir } from '../../../tests/support/harness/temp-dir.ts';
-import { clusterFileText, newClusterFile, rootPasswordOf } from '../cluster-file/index.ts';
+import { clusterFileText, newClusterFile } from '../cluster-file/index.ts';
 import { parseConfigFile } from './config-file.ts';
 import { readServerConfig } from './server-config.ts';
 
@@ -27,19 +27,16 @@ function configOf(argv: readonly string[], environment = {}) {
 
 const withFile = (...flags: string[]) => configOf([...PEERS, `--cluster-file=${PATH}`, ...flags]);
 
-test('a cluster file gives the token, the password, the backup and both certificates', () => {
+test('a cluster file gives the token, the backup and both certificates', () => {
   const yaml = `cluster-file: ${PATH}\nlisten-peer-urls: ${PEER}\ninitial-advertise-peer-urls: ${PEER}\n`;
   const configs = [
     withFile(),
     configOf(PEERS, { ETCD_CLUSTER_FILE: PATH }),
     configOf([`--config-file=${fileWith(yaml)}`]),
   ];
-  for (const { clusterFile, initialClusterToken, rootPassword, backup, clientTls, peerTls } of configs) {
-    assert.deepEqual(
-      [clusterFile, initialClusterToken, rootPassword],
-      [FILE, FILE.token, rootPasswordOf(FILE)],
-    );
-    assert.deepEqual([backup?.url, backup?.clusterFile], ['/archive', FILE]);
+  for (const { clusterFile, initialClusterToken, backup, clientTls, peerTls } of configs) {
+    assert.deepEqual([clusterFile?.current, initialClusterToken], [FILE, FILE.token]);
+    assert.deepEqual([backup?.url, backup?.clusterFile?.current], ['/archive', FILE]);
     assert.deepEqual([clientTls.issuer, clientTls.clientCertAuth], ['server', false]);
     assert.deepEqual(
       [peerTls.issuer, peerTls.clientCertAuth, peerTls.skipClientSanVerification],

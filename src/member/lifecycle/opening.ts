@@ -1,6 +1,6 @@
 /** One run of a member within the process: the ports for its start, and the background loops that run until it is closed. */
 
-import { DiskError } from '../../base/platform/index.ts';
+import { type Clock, DiskError } from '../../base/platform/index.ts';
 import { must } from '../../base/stdx/index.ts';
 import type { Member as ClusterMember } from '../../store/membership/index.ts';
 import {
@@ -14,13 +14,16 @@ import { Autopilot } from './autopilot/autopilot.ts';
 import { Enrolment } from './autopilot/enrolment.ts';
 import type { FoundingParts } from './autopilot/founding.ts';
 import { JoinMark } from './autopilot/join-mark.ts';
+import { type ArchiveEvidence, obstacleToFounding } from './autopilot/obstacles.ts';
 import { hasUrlIn, labelOf } from './autopilot/settings.ts';
 import type { Closing } from './closing.ts';
 import { seekIncarnation } from './incarnation/incarnation-seeker.ts';
 import { admitOwnMembers, keepOutUnpublished } from './incarnation/old-members.ts';
 import { needsRestoreGuard, RestoreGuard } from './incarnation/restore-guard.ts';
 import { SnapshotGuard } from './incarnation/snapshot-guard.ts';
+import { READ_ARCHIVE_AGAIN_MS } from './limits.ts';
 import type { PeerClient, Shared } from './ports.ts';
+import { ReplacementMonitor } from './replacement/replacement-monitor.ts';
 import { SpaceKeeper, type SpaceKeeperParts } from './space/space-keeper.ts';
 import type { BootstrapPorts } from './start/bootstrap.ts';
 import { AbandonedError, CancellableWait } from './start/cancellable-wait.ts';
@@ -37,12 +40,25 @@ export class TwinError extends Error {
 
 export type StartPorts = Pick<BootstrapPorts, 'events' | 'incarnation' | 'waiting' | 'enrol' | 'listedUrls'>;
 
+interface StartChecks extends Pick<FoundingParts, 'findToken'>, Pick<Waiting, 'checkPeers'> {
+  readonly readArchive?: (() => Promise<ArchiveEvidence>) | undefined;
+}
+
 type SupervisorEvents = Pick<MemberEvents, 'onFatal' | 'onRemoved'> &
   Pick<ShortageMonitorParts, 'onWithdrawal'>;
 
 function isAloneIn({ machine, options }: Member): boolean {
   const { voters } = machine.confState;
   return voters.length === 1 && voters[0] === options.memberId;
+}
+
+function backupFinder(readArchive: () => Promise<ArchiveEvidence>, clock: Clock): Waiting['findBackup'] {
+  let read: { readonly evidence: ArchiveEvidence; readonly at: number } | undefined;
+  return async () => {
+    if (read === undefined || clock.now() - read.at >= READ_ARCHIVE_AGAIN_MS)
+      read = { evidence: await readArchive(), at: clock.now() };
+    return obstacleToFounding(read.evidence, 'member');
+  };
 }
 
 export class Opening {
@@ -57,6 +73,7 @@ export class Opening {
   readonly #waits: CancellableWait;
   readonly #onWithdrawal: SupervisorEvents['onWithdrawal'];
   #shortage: ShortageMonitor | undefined;
+  #replacement: ReplacementMonitor | undefined;
   #snapshots: SnapshotGuard | undefined;
   #client: PeerClient | undefined;
   #autopilot: Autopilot | undefined;
@@ -87,14 +104,18 @@ export class Opening {
   }
 
   /** Returns the ports for a start that may have no data. The caller closes `client`. */
-  startPorts(
-    client: PeerClient,
-    { findToken, ...checks }: Pick<FoundingParts & Waiting, 'findToken' | 'findBackup' | 'checkPeers'> = {},
-  ): StartPorts {
+  startPorts(client: PeerClient, { findToken, readArchive, checkPeers }: StartChecks = {}): StartPorts {
     const { incarnation, intention, files } = this.#shared;
     this.#client = client;
     this.#stopAtClosing();
-    const waiting = { waits: this.#waits, poller: this.#newCursor(), report: this.report, ...checks };
+    const findBackup = readArchive && backupFinder(readArchive, this.#shared.clock);
+    const waiting = {
+      waits: this.#waits,
+      poller: this.#newCursor(),
+      report: this.report,
+      findBackup,
+      checkPeers,
+    };
     const ports = { events: this.events, incarnation, waiting };
     if (intention === undefined) return ports;
     const enrolment = new Enrolment(intention, {
@@ -159,6 +180,24 @@ export class Opening {
     await new SpaceKeeper({ ...parts, backend, hasAutopilot, newPoller: () => this.#newCursor() }).start(
       this.#foundNames,
     );
+    this.#lookForReplacement(member);
+  }
+
+  #lookForReplacement(member: Member): void {
+    const { openRecords, files } = this.#shared;
+    const { continuity } = this.report.settings;
+    if (openRecords === undefined || continuity === undefined) return;
+    const records = openRecords(files.folders.memberDir);
+    this.closing.add(() => records.close());
+    const parts = { records, continuity, member, waits: this.#waits, poller: this.#newCursor() };
+    this.#replacement = new ReplacementMonitor({ ...this.#shared, ...parts });
+    this.#follow(this.#replacement.run());
+  }
+
+  /** Calls `start` once the member may write to its archive, unless it is closed first. */
+  whenFreeToUpload(start: () => void): void {
+    if (this.#replacement === undefined) return start();
+    this.#follow(this.#replacement.freeToUpload.then(() => (this.closing.hasBegun ? undefined : start())));
   }
 
   /** Called by the supervisor once the member serves. */
@@ -168,6 +207,7 @@ export class Opening {
     const member = must(report.member, 'a member is attached before it serves');
     const waits = this.#waits;
     this.#shortage?.noteServing();
+    this.#replacement?.noteServing();
     incarnation.peers.endVetting();
     incarnation.noteCaughtUp();
     this.#follow(seekIncarnation({ member, incarnation, report, waits, poller: this.#newCursor() }));

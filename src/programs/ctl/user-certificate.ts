@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { certificateRole } from '../../base/platform/index.ts';
 import { shellWord } from '../../base/stdx/index.ts';
 import {
   accessFileText,
@@ -12,7 +13,6 @@ import {
 } from '../../host/cluster-file/index.ts';
 import { connectRpc } from '../../host/node/client/rpc-client.ts';
 import { publishContent } from '../../host/node/fs/publish.ts';
-import { certificateRole } from '../../rpc/wire/index.ts';
 import { clusterFileFor } from '../tool/cluster-file-flag.ts';
 import { CommandError } from '../tool/command-error.ts';
 import { fileProblem } from '../tool/file-problem.ts';

@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto';
-import { Archive } from '../../../member/backup/index.ts';
+import { Archive, type ObjectStore } from '../../../member/backup/index.ts';
 import { NodeEnvelope } from './envelope.ts';
 import { FolderStore } from './folder-store.ts';
 import { readKeyFile } from './key-file.ts';
 import type { Location } from './location.ts';
 import type { RetryOptions } from './s3-retries.ts';
+
+const newSha256 = () => createHash('sha256');
 
 type Keys = readonly Buffer[] | undefined;
 
@@ -25,5 +27,9 @@ export async function openArchive(
     location.kind === 'folder'
       ? new FolderStore(location.path)
       : await (await import('./s3-store.ts')).S3Store.open(location, options);
-  return new Archive(store, envelope, () => createHash('sha256'));
+  return new Archive(store, envelope, newSha256);
+}
+
+export function withKeys(store: ObjectStore, keys: readonly Buffer[]): Archive {
+  return new Archive(store, new NodeEnvelope(keys), newSha256);
 }

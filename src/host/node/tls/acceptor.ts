@@ -8,8 +8,8 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { ClientCertificate } from '../../../base/platform/index.ts';
+import { certificateRole } from '../../../base/platform/index.ts';
 import { canonicalAddress, must } from '../../../base/stdx/index.ts';
-import { certificateRole } from '../../../rpc/wire/index.ts';
 import { addressOf } from '../net/socket-address.ts';
 import { type AlternativeNames, alternativeNames, commonNameOf } from './certificate-names.ts';
 import { exclusionOf, foreignAddress } from './client-checks.ts';

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Arguments } from '../../../base/flags/arguments.ts';
 import { ToolFlagError } from '../../../base/flags/index.ts';
+import { listedSerials } from '../../../base/platform/index.ts';
 import { printable } from '../../../base/stdx/index.ts';
 import {
   backupKeyOf,
@@ -13,7 +14,6 @@ import {
   readClusterFile,
   serialPrefixOf,
 } from '../../../host/cluster-file/index.ts';
-import { listedSerials } from '../../../rpc/wire/index.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import { defaultDirectories } from './host.ts';
 import { type ListedUser, type RotatingCluster, RotatingHost } from './rotating-host.ts';

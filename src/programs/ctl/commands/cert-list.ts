@@ -1,6 +1,6 @@
+import { listedSerials } from '../../../base/platform/index.ts';
 import { printable } from '../../../base/stdx/index.ts';
 import { secretsOf, serialPrefixOf } from '../../../host/cluster-file/index.ts';
-import { listedSerials } from '../../../rpc/wire/index.ts';
 import { toolFileOf } from '../../tool/cluster-file-flag.ts';
 import { type Command, refuseSurplus } from '../command.ts';
 

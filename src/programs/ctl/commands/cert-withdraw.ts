@@ -1,4 +1,5 @@
-import { AuthRoleDeleteResponse, certificateRole } from '../../../rpc/wire/index.ts';
+import { certificateRole } from '../../../base/platform/index.ts';
+import { AuthRoleDeleteResponse } from '../../../rpc/wire/index.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import { badArguments, type Command } from '../command.ts';
 import { isEtcdError } from '../failures.ts';

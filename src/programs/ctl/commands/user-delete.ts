@@ -1,4 +1,5 @@
-import { AuthUserDeleteResponse, certificateRole, listedSerials } from '../../../rpc/wire/index.ts';
+import { certificateRole, listedSerials } from '../../../base/platform/index.ts';
+import { AuthUserDeleteResponse } from '../../../rpc/wire/index.ts';
 import { badArguments, type Command } from '../command.ts';
 import { doneView } from '../print/done-view.ts';
 

@@ -1,3 +1,11 @@
+/** A certificate by which a client logs in. */
+export interface ClientCertificate {
+  /** Its common name, or '' if it has none. */
+  readonly name: string;
+  /** The role that its user must hold. Only those that a cluster file has issued need one. */
+  readonly role?: string;
+}
+
 /** The store lists a certificate that a cluster file has issued as an empty role of its user (decision 26). */
 const PREFIX = 'certificate/';
 
