@@ -53,6 +53,6 @@ export function unlistedRefusal(auth: AuthStore, call: ServerCall): Refusal | un
   if (certificate === undefined || counts(auth, certificate)) return undefined;
   return {
     code: Status.PERMISSION_DENIED,
-    message: `etcdserver: permission denied: the certificate has been withdrawn, as the user ${certificate.name} lacks the role ${certificate.role}`,
+    message: `etcdserver: permission denied: the certificate has been withdrawn: ${certificate.name} lacks the role ${certificate.role}`,
   };
 }
