@@ -1,12 +1,15 @@
 /** The cluster file of a running member. Its secrets follow the file on the disk, so a rotation needs no restart. */
-import { readFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import type { LogSink } from '../../base/platform/index.ts';
+import { excerptOf } from '../../base/stdx/index.ts';
 import { IssuedSide } from '../node/tls/issued-side.ts';
 import { issueTls } from './certificates.ts';
 import { type ClusterFile, parseClusterFile } from './cluster-file.ts';
 import { backupKeysOf, hasDropped, idOf, secretsOf } from './derived.ts';
 
 const CHECK_MS = 1000;
+/** A report travels in a header. */
+const REPORTED_USERS_MAX = 10;
 
 /** The path at which the peer port lists the users and their roles, for `quoin rotate`. */
 export const USERS_PATH = '/quoin/users';
@@ -43,6 +46,8 @@ export class HeldFile {
   formerPassword: string | undefined;
   /** Which password root has since that rotation. Undefined until the member has looked. */
   rootPassword: 'former' | 'derived' | 'other' | undefined;
+  /** True while the file on the disk has other secrets, which the member would take at its next start. */
+  #isContradicted = false;
   readonly #ports = new Map<string, Port>();
   /** Issuing takes a while, and must not overlap with a change of the secrets. */
   #turn: Promise<unknown> = Promise.resolve();
@@ -52,6 +57,13 @@ export class HeldFile {
     this.current = file;
     this.backupKeys = backupKeysOf(file);
     this.ids = idsOf(file);
+  }
+
+  /** What the member tells its peers and `quoin rotate`. */
+  report() {
+    const users = this.ids.formerSecret && this.#ports.get('server')?.side.namesOfOtherAuthority();
+    const oldLogins = users ? users.slice(0, REPORTED_USERS_MAX).map(excerptOf) : undefined;
+    return { ...this.ids, rootPassword: this.rootPassword, oldLogins, isContradicted: this.#isContradicted };
   }
 
   /** Resolves with the certificate of a port. The hosts of the first call count. */
@@ -73,8 +85,10 @@ export class HeldFile {
     let [isStopped, problem] = [false, ''];
     let bytes: Buffer | undefined;
     const check = async (): Promise<void> => {
+      // A pipe can be read only once.
+      if (!(await stat(this.path)).isFile()) return;
       const read = await readFile(this.path);
-      if (!bytes?.equals(read)) await this.#take(parseClusterFile(read, this.path), log);
+      if (problem !== '' || !bytes?.equals(read)) await this.#take(parseClusterFile(read, this.path), log);
       [bytes, problem] = [read, ''];
     };
     const warn = ({ message }: Error): void => {
@@ -98,14 +112,17 @@ export class HeldFile {
   async #take(read: ClusterFile, log: LogSink): Promise<void> {
     const { current } = this;
     const ids = idsOf(read);
-    if (JSON.stringify(ids) === JSON.stringify(this.ids)) return;
     const secrets = secretsOf(read);
-    if (read.token !== current.token || !secrets.some((each) => each.equals(current.secret)))
-      throw new Error(`${this.path} is no step of a rotation. Use "quoin rotate" to replace the secret`);
-    if (secrets.some((each) => hasDropped(current, each)))
+    this.#isContradicted =
+      read.token !== current.token ||
+      !secrets.some((each) => each.equals(current.secret)) ||
+      secrets.some((each) => hasDropped(current, each));
+    if (this.#isContradicted) {
       throw new Error(
-        `${this.path} has a secret that was dropped. Put the newer file back before the member restarts`,
+        `${this.path} is no step of a rotation, but an older file or that of another cluster. Put the present file back before the member restarts`,
       );
+    }
+    if (JSON.stringify(ids) === JSON.stringify(this.ids)) return;
     const { secret, nextSecret, formerSecret, oldBackupKeys } = read;
     const formerPassword = await readFormerPassword(this.path);
     await this.#inTurn(async () => {

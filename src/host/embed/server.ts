@@ -234,7 +234,7 @@ export class Server {
     });
     this.actions = this.#supervisor.actions;
     const file = config.clusterFile;
-    this.#supervisor.report.secrets = file && (() => ({ ...file.ids, rootPassword: file.rootPassword }));
+    this.#supervisor.report.secrets = file && (() => file.report());
   }
 
   /** The URLs at which clients reach the server, with port 0 replaced by the assigned port. */

@@ -34,6 +34,6 @@ export interface Condition {
   readonly recoveries: number;
   /** The memory that the member needs in order to serve again. Undefined unless it has stopped serving for lack of memory. */
   readonly memoryNeededBytes?: number | undefined;
-  /** The step of an unfinished rotation of the secret that the member has taken. Empty if there is none. */
+  /** The step of an unfinished rotation of the secret that the member has taken, or `contradicted` if its cluster file has other secrets. Otherwise empty. */
   readonly rotation?: string;
 }

@@ -158,6 +158,11 @@ async function clientOptions(
   terminal: Terminal,
 ): Promise<ClientOptions> {
   const endpoints = await endpointsOf(settings, given, terminal);
+  if (endpoints.length === 0 && given.has('cluster-file') && !given.has('endpoints'))
+    throw new CommandError(
+      '--cluster-file names a backup file, which does not open the cluster. Name an access file',
+      128,
+    );
   if (endpoints.length === 0) throw new CommandError('etcdclient: no available endpoints', 2);
   const number = (name: string): number => settings.get(name) as number;
   const limit = (name: string): number => (number(name) > 0 ? number(name) : Number.POSITIVE_INFINITY);

@@ -10,7 +10,7 @@ import { goDuration } from '../../base/platform/index.ts';
 import { CommandError } from '../tool/command-error.ts';
 import { CATALOG } from './catalog.ts';
 import { Call, type Command, type Program } from './command.ts';
-import { Connection, usesFileLogin } from './connection.ts';
+import { ACCESS_PAIR, Connection, usesFileLogin } from './connection.ts';
 import { isEtcdError, messageOf } from './failures.ts';
 import { findCommand, type Listed } from './find-command.ts';
 import { connectionWords, GLOBAL_FLAGS, variableOf, withEnvironment } from './global-flags.ts';
@@ -112,6 +112,10 @@ async function runParsed(
     if (isEtcdError(origin) && origin.reason === 'AUTH_FAILED' && usesFileLogin(settled))
       terminal.note(
         "Root's password is not the one of the cluster file. Add --user=root to be asked for it.",
+      );
+    if (isEtcdError(origin) && origin.reason === 'USER_EMPTY' && settled.values.has(ACCESS_PAIR))
+      terminal.note(
+        "The member ignores the access file's certificate. Its secret has been replaced, or the member runs release 0.10.",
       );
     return report(error, terminal);
   } finally {

@@ -1,6 +1,6 @@
 /** Issues the certificate with which a user logs in, and prints what its application needs (decision 26). */
 import { X509Certificate } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { certificateRole } from '../../base/platform/index.ts';
 import { shellWord } from '../../base/stdx/index.ts';
@@ -29,7 +29,8 @@ export class UserCertificate {
 
   /** Throws CommandError. */
   constructor(call: Call, user: string, directory: string) {
-    if (directory === '') throw badArguments('the directory for the certificate is empty');
+    if (directory === '' || directory.startsWith('--'))
+      throw badArguments('the directory for the certificate is missing');
     this.#call = call;
     this.#file = clusterFileFor('issuing a certificate', call);
     this.#user = user;
@@ -40,48 +41,54 @@ export class UserCertificate {
     return join(this.#directory, name);
   }
 
-  /** Only the files of an interrupted command may be replaced. Its certificate is this user's, and is not listed. */
+  /** Only this user's own certificate of this cluster may be replaced. It then still counts, until it is withdrawn. */
   #refuseOccupied(roles: readonly string[]): void {
     const taken = NAMES.map((name) => this.#path(name)).find(existsSync);
     if (taken === undefined) return;
-    const pem = taken === this.#path('client.crt') ? readFileSync(taken) : '';
-    if (isAuthorityOf(this.#file, pem, 'client')) {
-      const certificate = new X509Certificate(pem);
+    try {
+      const certificate = new X509Certificate(readFileSync(this.#path('client.crt')));
+      if (roles.includes(certificateRole(certificate.serialNumber))) return;
       const isOwn = certificate.toLegacyObject().subject.CN === this.#user;
-      if (isOwn && !roles.includes(certificateRole(certificate.serialNumber))) return;
+      if (isOwn && isAuthorityOf(this.#file, certificate.toString(), 'client')) return;
+    } catch {
+      // What cannot be read is not known to be ours.
     }
-    throw new CommandError(`${taken} exists already, and may be in use. Name another directory`);
+    throw new CommandError(`${taken} exists already, and is not of this user. Name another directory`);
   }
 
-  /** Writes the files, which count only once they are listed. `roles` are those that the user holds. */
-  async write(roles: readonly string[], endpoints: readonly string[]): Promise<Written> {
-    const [{ serial, cert, key }, ca] = [
-      await issueLogin(this.#file, this.#user),
-      await authorityPem(this.#file),
-    ];
-    const contents = [cert, key, ca, accessFileText({ endpoints, ca, cert, key })];
+  async #inDirectory(work: () => unknown): Promise<void> {
     try {
-      this.#refuseOccupied(roles);
-      mkdirSync(this.#directory, { recursive: true });
-      for (const [at, name] of NAMES.entries())
-        await publishContent(this.#path(name), contents[at]!, {
-          mode: name.endsWith('.crt') ? 0o644 : 0o600,
-        });
+      await work();
     } catch (error) {
-      if (error instanceof CommandError) throw error;
       throw new CommandError(`cannot write to ${this.#directory}: ${fileProblem(error)}`);
     }
-    return { serial, endpoints, tls: { ca, cert, key } };
   }
 
-  async list({ serial }: Written): Promise<void> {
+  /** Changes nothing in the store, and only creates the directory. `roles` are those that the user holds. */
+  async issue(roles: readonly string[], endpoints: readonly string[]): Promise<Issued> {
+    this.#refuseOccupied(roles);
+    await this.#inDirectory(() => {
+      mkdirSync(this.#directory, { recursive: true });
+      accessSync(this.#directory, constants.W_OK);
+    });
+    const { serial, ...pair } = await issueLogin(this.#file, this.#user);
+    return { serial, endpoints, tls: { ...pair, ca: await authorityPem(this.#file) } };
+  }
+
+  /** Lists the certificate before it writes the files, because those may replace ones that are in use. */
+  async install({ serial, endpoints, tls }: Issued): Promise<void> {
     const { auth } = (await this.#call.connect()).rpc;
     await auth.roleAdd({ name: certificateRole(serial) });
     await auth.userGrantRole({ user: this.#user, role: certificateRole(serial) });
+    const contents = [tls.cert, tls.key, tls.ca, accessFileText({ endpoints, ...tls })];
+    for (const [at, name] of NAMES.entries()) {
+      const mode = name.endsWith('.crt') ? 0o644 : 0o600;
+      await this.#inDirectory(() => publishContent(this.#path(name), contents[at]!, { mode }));
+    }
   }
 
   /** Logs in at each endpoint, because no member says whether it would take the certificate. */
-  async #tryOut({ endpoints, tls }: Written): Promise<void> {
+  async #tryOut({ endpoints, tls }: Issued): Promise<void> {
     const call = this.#call;
     const tryAt = async (endpoint: string): Promise<void> => {
       const client = connectRpc({
@@ -107,9 +114,9 @@ export class UserCertificate {
   }
 
   /** `heading` is the first sentence. */
-  async report(written: Written, heading: string, isAdmin: boolean): Promise<void> {
-    await this.#tryOut(written);
-    const { serial, endpoints } = written;
+  async report(issued: Issued, heading: string, isAdmin: boolean): Promise<void> {
+    await this.#tryOut(issued);
+    const { serial, endpoints } = issued;
     const [certFile, keyFile, caFile, accessFile] = NAMES.map((name) => this.#path(name)) as [
       string,
       string,
@@ -137,7 +144,7 @@ export class UserCertificate {
   }
 }
 
-interface Written {
+interface Issued {
   readonly serial: string;
   readonly endpoints: readonly string[];
   readonly tls: { readonly ca: string; readonly cert: string; readonly key: string };

@@ -13,12 +13,10 @@ export async function withClusterFile(parsed: ParsedCommand): Promise<ParsedComm
   const { cluster: file, access } = toolFileOf(new Arguments(parsed));
   const source = file ?? access;
   // A backup file matters only to the commands that read the archive.
-  if (source === undefined && (given.has('endpoints') || given.has('discovery-srv'))) return parsed;
   if (source === undefined)
-    throw new CommandError(
-      '--cluster-file names a backup file, which does not open the cluster. Name an access file, or add --endpoints',
-      128,
-    );
+    return given.has('endpoints')
+      ? parsed
+      : { ...parsed, values: new Map(parsed.values).set('endpoints', []) };
   const values = new Map(parsed.values);
   if (!given.has('endpoints')) values.set('endpoints', [...source.endpoints]);
   if (!given.has('cacert')) values.set(DERIVED_CA, access?.ca ?? (await authorityPem(file!)));

@@ -36,7 +36,7 @@ export interface MemberCondition {
   readonly recoveries: number;
   /** The memory that the member needs to serve again. 0 unless it has stopped serving for lack of memory. */
   readonly memoryNeededBytes: number;
-  /** The step of an unfinished rotation of the secret that it has taken: `trust`, `present` or `drop`. Otherwise empty. */
+  /** The step of an unfinished rotation of the secret that it has taken: `trust`, `present` or `drop`. It is `contradicted` if its cluster file has other secrets, and otherwise empty. */
   readonly rotation: string;
 }
 export const MemberCondition: MessageType<MemberCondition> = new MessageType('quoinpb.MemberCondition', {

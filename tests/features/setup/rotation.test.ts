@@ -73,7 +73,7 @@ async function checkCertificates(t: TestContext, hosts: readonly SetupHost[]): P
   assert.match((await as('app/access.quoin', 'get', '/other')).stderr, /permission denied/);
   assert.match((await as('kube/access.quoin', 'cert', 'issue', 'app', at('x'))).stderr, /needs the secret/);
   assert.match(
-    (await run('quoinctl', [`--cluster-file=${a.file}`, 'cert', 'issue', 'app', at('app')])).stderr,
+    (await run('quoinctl', [`--cluster-file=${a.file}`, 'cert', 'issue', 'app', at('kube')])).stderr,
     /exists already/,
   );
 
@@ -88,6 +88,7 @@ async function checkCertificates(t: TestContext, hosts: readonly SetupHost[]): P
   assert.equal((await as('kube/access.quoin', 'cert', 'withdraw', serial)).code, 0);
   await ended;
   await assert.rejects(client.put('/app/a', '2'), /withdrawn/);
+  client.close();
   assert.equal((await as('app/access.quoin', 'put', '/app/a', '3')).stdout, 'OK\n');
 
   await as('kube/access.quoin', 'user', 'delete', 'app');
@@ -187,7 +188,7 @@ async function rotate(t: TestContext, [d, ...hosts]: readonly SetupHost[], old: 
 
   assert.match(await refusal(a, 'present'), /ca.crt that has both CAs.*--yes/s);
   await Promise.all(hosts.map((host) => rotateAll([host], 'present', '--yes')));
-  assert.match(await refusal(a, 'drop'), /only certificates of the old secret.*: kube\./);
+  assert.match(await refusal(a, 'drop'), /have no other: kube\.\n.*connected with one now: kube\./);
   assert.ok(oldSockets.every(({ destroyed }) => !destroyed));
   await rotateAll([a], 'drop', '--yes');
   await Promise.race([
@@ -195,7 +196,7 @@ async function rotate(t: TestContext, [d, ...hosts]: readonly SetupHost[], old: 
     once(AbortSignal.timeout(10_000), 'abort').then(() => assert.fail('an old connection is open')),
   ]);
   assert.equal(await a.ctl('put', 'root', 'still has the former password'), 'OK\n');
-  const last = await rotateAll([b, c], 'drop');
+  const last = await rotateAll([b, c], 'drop', '--yes');
   assert.match(
     last,
     /finished. Root has the password of the new.*Holders of the role root: app, kube, new-kube, root/s,
@@ -251,4 +252,5 @@ test('users log in by certificates, and the secret is replaced under their write
 
   copyFileSync(at('old'), b.file);
   await b.logs(/no step of a rotation/);
+  assert.match((await as('new', 'doctor', '--hashes=false')).stdout, /has a cluster file with other secrets/);
 });

@@ -122,6 +122,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '保留的数据目录占用了磁盘空间',
     '请用 quoinutl copies list 查看。来自集群其他世代（例如恢复之前）的保留数据目录可能是某些写入的唯一记录；确定不再需要后，再用 quoinutl copies delete 删除。',
   ],
+  'cluster-file-differs': [
+    '磁盘上的集群文件与正在使用的密钥不一致',
+    '请先放回当前的集群文件，再重启该成员；否则它会被隔离，或重新启用已弃用的密钥。',
+  ],
   'rotation-unfinished': [
     '密钥轮换尚未完成',
     '旧密钥仍可访问集群。请在每台主机上依次运行 quoin rotate 的 trust、present 和 drop 三个步骤。',

@@ -148,7 +148,7 @@ export class NodeEnvelope implements Envelope {
     if (found === undefined) {
       throw mismatch(
         'wrong key: the archive was encrypted with a key that is not in --backup-key-file or the cluster file',
-        'is damaged, or was encrypted with a key that is not in --backup-key-file or the cluster file',
+        'is damaged, or was encrypted with a key that is not in --backup-key-file or the cluster file. If the key or the secret has been replaced, use the newer file',
       );
     }
     try {

@@ -19,10 +19,15 @@ export interface HeldSecrets {
   readonly formerSecret?: string | undefined;
   /** Which password root has, once this member has dropped a secret and has looked. */
   readonly rootPassword?: 'former' | 'derived' | 'other' | undefined;
+  /** Some of the users who are connected with a certificate of the former secret. */
+  readonly oldLogins?: readonly string[] | undefined;
+  /** True if the file on the disk has secrets that the member refuses to take. */
+  readonly isContradicted?: boolean;
 }
 
-/** Returns the step of an unfinished rotation that the member has taken, or an empty string. */
+/** Returns {@link Condition.rotation}. */
 function rotationOf(secrets: HeldSecrets | undefined): string {
+  if (secrets?.isContradicted) return 'contradicted';
   if (secrets?.nextSecret !== undefined) return 'trust';
   if (secrets?.formerSecret !== undefined) return 'present';
   return secrets?.rootPassword === 'former' ? 'drop' : '';

@@ -217,6 +217,11 @@ export async function init(given: Arguments): Promise<void> {
   const file = await create(given, host, old);
   if ((await startMember(file, host)) !== undefined)
     console.log(`The member ${host.name} serves at ${host.clientUrls.join(', ')}.`);
+  if (file.nextSecret ?? file.formerSecret) {
+    console.error(
+      `warning: the cluster file is from the middle of a rotation, so the old secret opens the restored cluster. Finish it with ${file.nextSecret ? '"quoin rotate present" and ' : ''}"quoin rotate drop"`,
+    );
+  }
   const credentials = given.isGiven('backup-credentials') ? ' --backup-credentials FILE' : '';
   const isNewAuthority = old !== undefined && given.is('new-secret');
   console.log(

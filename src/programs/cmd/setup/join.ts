@@ -116,7 +116,11 @@ async function prepare(given: Arguments, file: ClusterFile, host: Host): Promise
     return voters;
   }
   refuseOtherSecrets(found, file);
-  if (!isRepeated) host.refuseOccupied(file);
+  if (isSetUp && host.hasData) {
+    throw new CommandError(
+      `this member has a secret that the others have dropped. Copy the given file over ${host.clusterPath}, restart the member, and run "quoin rotate drop". It keeps its data`,
+    );
+  }
   // Cloned machines and containers often have the same name.
   if (isNameTaken && !given.isGiven('name')) host.name = host.addresses[0]!.host;
   refuseConflicts(found, others, host);

@@ -120,7 +120,7 @@ const SLOW_MS = 2000;
 const REPORT_MS = 10_000;
 
 const FOREIGN_CERTIFICATE =
-  'its certificate is of another cluster, so the cluster file or the address is wrong, unless the members have their own peer-cert-file';
+  'its certificate is of another cluster, or of another secret in a rotation. So the cluster file or the address is wrong, unless the members have their own peer-cert-file';
 
 function causeOf({ code = '', message }: NodeJS.ErrnoException): Failure {
   if (code === 'ECONNREFUSED') return { kind: 'refused', text: 'nothing listens on that port' };

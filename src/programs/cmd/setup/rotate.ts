@@ -16,7 +16,7 @@ import {
 } from '../../../host/cluster-file/index.ts';
 import { CommandError } from '../../tool/command-error.ts';
 import { defaultDirectories } from './host.ts';
-import { type ListedUser, type RotatingCluster, RotatingHost } from './rotating-host.ts';
+import { type RotatingCluster, RotatingHost } from './rotating-host.ts';
 import { obstacleTo, STEPS, type Step, stepsTaken } from './rotation-rules.ts';
 
 const DRAW = 'Write a file with a new secret with "quoinctl cluster-file --new-secret"';
@@ -62,22 +62,35 @@ function fileAfter(step: Step, own: ClusterFile, given: Arguments): ClusterFile 
   };
 }
 
-/** Returns what the operator must confirm before the first host takes the step, if anything. */
-function warningBefore(step: Step, host: RotatingHost, users: readonly ListedUser[]): string | undefined {
+/** Returns what the operator must confirm before the step, if anything. */
+async function warningBefore(
+  step: Step,
+  host: RotatingHost,
+  cluster: RotatingCluster,
+): Promise<string | undefined> {
+  if (step === 'trust') return undefined;
   if (step === 'present') {
     return `from this step on, the members and the backup use the new secret. Make sure of this first:
   Every application has been started with the ca.crt that has both CAs (${host.authorityPath}).
+  Those that log in by a certificate have new ones, or get them before the next step.
   The new cluster file is in your safe place.
   Administrators have new access files ("quoinctl cert issue").
   Backup jobs have new backup files ("quoinctl cluster-file --backup-only").`;
   }
   const isNew = (serial: string): boolean => serial.startsWith(serialPrefixOf(host.file.secret));
-  const stale = users.filter(
+  const stale = (await cluster.users()).filter(
     ({ roles }) => listedSerials(roles).length > 0 && !listedSerials(roles).some(isNew),
   );
-  if (stale.length === 0) return undefined;
-  return `these users have only certificates of the old secret, which this step ends: ${listOf(stale)}.
-Give them new ones with "quoinctl cert issue". Access files hold certificates, so they need new copies too.`;
+  const connected = [...new Set(cluster.members.flatMap(({ secrets }) => secrets?.oldLogins ?? []))];
+  if (stale.length + connected.length === 0) return undefined;
+  const lines = [
+    'this step ends the certificates of the old secret.',
+    stale.length > 0 && `  These users have no other: ${listOf(stale)}.`,
+    connected.length > 0 &&
+      `  These users are connected with one now: ${listOf(connected.map((name) => ({ name })))}.`,
+    'Give them new ones with "quoinctl cert issue", and restart their applications. Access files need new copies too.',
+  ];
+  return lines.filter(Boolean).join('\n');
 }
 
 const ROOT_OUTCOMES = {
@@ -103,6 +116,7 @@ async function finish(host: RotatingHost, cluster: RotatingCluster): Promise<voi
     `  Users: ${listOf(users)}`,
     `  Holders of the role root: ${listOf(users.filter(({ roles }) => roles.includes('root')))}`,
     `\nGive applications ${host.authorityPath}, which no longer trusts the old secret. Access files and backup files need new copies too.`,
+    'If a tool deploys the cluster file to the hosts, give it the new one.',
     host.file.backupUrl && "Replace the bucket's credentials, if they have leaked with the secret.",
     kept.length > 0 &&
       `A rotation does not replace the keys or passwords of these settings: ${kept.join(', ')}.`,
@@ -138,8 +152,8 @@ export async function rotate(given: Arguments): Promise<void> {
   const before = await host.survey(host.file);
   const obstacle = obstacleTo(step, target, before.members);
   if (obstacle !== undefined) throw new CommandError(obstacle);
-  if (step !== 'trust' && lacking(before).length === before.members.length) {
-    const warning = warningBefore(step, host, await before.users());
+  if (file !== host.file) {
+    const warning = await warningBefore(step, host, before);
     if (warning !== undefined && given.is('yes')) console.error(`warning: ${warning}`);
     else if (warning !== undefined)
       throw new CommandError(`${warning}\nTo go on, repeat this command with --yes`);

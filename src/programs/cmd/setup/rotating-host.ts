@@ -1,5 +1,5 @@
 /** The files and the member of the host on which `quoin rotate` runs, and the cluster as that host sees it. */
-import { chmodSync, chownSync, readFileSync, statSync } from 'node:fs';
+import { chmodSync, chownSync, existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -23,7 +23,7 @@ import type { MemberSecrets } from './rotation-rules.ts';
 const POLL_MS = 200;
 const WAIT_MS = 30_000;
 
-export interface ListedUser {
+interface ListedUser {
   readonly name: string;
   readonly roles: readonly string[];
 }
@@ -43,6 +43,10 @@ export class RotatingHost {
 
   constructor(configDir: string) {
     const configPath = join(configDir, 'quoin.yml');
+    if (!existsSync(configPath))
+      throw new CommandError(
+        `${configPath} does not exist. Run this on a member's host, with sudo or --config-dir`,
+      );
     this.settings = parseConfigFile(readFileSync(configPath, 'utf8'), configPath).values;
     const path = this.settings.get('cluster-file')?.toString();
     if (!path) throw new CommandError(`${configPath} names no cluster-file, so this member has no secret`);
@@ -84,7 +88,7 @@ export class RotatingHost {
       await this.#writePrivate(formerPasswordPath(this.clusterPath), `${rootPasswordOf(this.file)}\n`);
     // The first line says which command has set up the host.
     const [origin = ''] = /^# Written by .*\n/.exec(readFileSync(this.clusterPath, 'utf8')) ?? [];
-    await this.#writePrivate(this.clusterPath, origin + clusterFileText(file));
+    await this.#writePrivate(realpathSync(this.clusterPath), origin + clusterFileText(file));
     this.file = file;
     await publishContent(this.authorityPath, await authorityPem(file));
     chmodSync(this.authorityPath, 0o644);

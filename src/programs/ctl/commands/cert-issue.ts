@@ -11,8 +11,8 @@ export const certIssue: Command = {
       throw badArguments('cert issue needs a user, and the directory for its files');
     const certificate = new UserCertificate(call, user, directory);
     const { roles } = await (await call.connect()).rpc.auth.userGet({ name: user });
-    const written = await certificate.write(roles, await applicationEndpoints(call));
-    await certificate.list(written);
-    await certificate.report(written, `User ${user} has a new certificate.`, roles.includes('root'));
+    const issued = await certificate.issue(roles, await applicationEndpoints(call));
+    await certificate.install(issued);
+    await certificate.report(issued, `User ${user} has a new certificate.`, roles.includes('root'));
   },
 };

@@ -39,7 +39,8 @@ export const userAdd: Command = {
     const isWhole = permissionsOf(call).length > 0 || call.is('admin') || directory !== undefined;
     const hasPassword =
       noPassword ||
-      given.includes(':') ||
+      // Names such as system:apiserver are usual in certificates.
+      (given.includes(':') && directory === undefined) ||
       call.text('new-user-password') !== '' ||
       call.isGiven('interactive');
     const { name, password } =

@@ -16,7 +16,10 @@ export const userDelete: Command = {
     // The user's certificates end with it, but the roles that list them would stay.
     const roles = call.isGiven('cluster-file') ? (await auth.userGet({ name })).roles : [];
     const response = await auth.userDelete({ name });
-    for (const serial of listedSerials(roles)) await auth.roleDelete({ role: certificateRole(serial) });
+    // That fails for a user who has deleted itself, and does no harm.
+    await Promise.allSettled(
+      listedSerials(roles).map((serial) => auth.roleDelete({ role: certificateRole(serial) })),
+    );
     call.print(doneView(AuthUserDeleteResponse, response, `User ${name} deleted`));
   },
 };
