@@ -20,20 +20,13 @@ export interface StoredReplacement extends ReplacementRecord {
   readonly isWithdrawn: boolean;
 }
 
-type Hashing = Pick<Archive, 'newSha256'>;
-
-function hashOf({ newSha256 }: Hashing, token: string): string {
+function hashOf({ newSha256 }: Archive, token: string): string {
   const hash = newSha256();
   hash.update(encodeUtf8(token));
   return hash.digest().subarray(0, 16).toHex();
 }
 
-const folderOf = (archive: Hashing, token: string): string => `replaced/${hashOf(archive, token)}/`;
-
-/** It includes the new token, because a cluster whose record was withdrawn can be replaced again. */
-export function replacementName(archive: Hashing, oldToken: string, newToken: string): string {
-  return folderOf(archive, oldToken) + hashOf(archive, newToken);
-}
+const folderOf = (hash: string): string => `replaced/${hash}/`;
 
 /** Resolves with undefined unless the object is sealed with one of the archive's keys. */
 function readAuthentic<T>(archive: Archive, name: string): Promise<T | undefined> {
@@ -44,8 +37,30 @@ function readAuthentic<T>(archive: Archive, name: string): Promise<T | undefined
 }
 
 /** `archive` must have only the keys that may seal a record about the cluster with this token. */
-export async function replacementsOf(archive: Archive, token: string): Promise<StoredReplacement[]> {
-  const names = await collect(archive.store.list(folderOf(archive, token)));
+export function replacementsOf(archive: Archive, token: string): Promise<StoredReplacement[]> {
+  return recordsIn(archive, folderOf(hashOf(archive, token)));
+}
+
+/**
+ * Resolves with the names of a restore's records. The old file may be from before earlier restores, so the clusters that
+ * those have made are replaced too. A name has the new token, because a withdrawn record must not hide a later one.
+ */
+export async function replacementNames(
+  archive: Archive,
+  oldToken: string,
+  newToken: string,
+): Promise<string[]> {
+  const own = hashOf(archive, newToken);
+  const replaced = new Set([hashOf(archive, oldToken)]);
+  for (const hash of replaced) {
+    for (const { name } of await recordsIn(archive, folderOf(hash)))
+      replaced.add(name.slice(folderOf(hash).length));
+  }
+  return [...replaced].filter((hash) => hash !== own).map((hash) => folderOf(hash) + own);
+}
+
+async function recordsIn(archive: Archive, folder: string): Promise<StoredReplacement[]> {
+  const names = await collect(archive.store.list(folder));
   const found: StoredReplacement[] = [];
   for (const name of names.filter((each) => !each.endsWith(WITHDRAWN))) {
     const record = await readAuthentic<ReplacementRecord>(archive, name);

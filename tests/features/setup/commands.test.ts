@@ -227,10 +227,10 @@ test('a restore refuses beside a copy that is ahead, and its remedy continues th
   const older = [`--restore-from=${a.folder}/survivor.db`, file, '--backup-url=', '--no-wait'];
   assert.match(
     await a.refusal('init', ...older),
-    /is ahead of what would be restored, at revision 1000000004/,
+    /differs from what would be restored, at revision 1000000004/,
   );
   const { code, stderr } = await run('quoin', a.words('init', ...older, '--go-back'));
-  assert.deepEqual([code, stderr.match(/is ahead of what is restored/g)?.length], [0, 1]);
+  assert.deepEqual([code, stderr.match(/differs from what is restored/g)?.length], [0, 1]);
 });
 
 /** `b` and `c` are a majority of a cluster that a serving one has replaced. */

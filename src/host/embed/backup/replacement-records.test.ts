@@ -7,7 +7,7 @@ import { replacementsOf, withdrawReplacement } from '../../../member/backup/inde
 import { backupKeysOf, newClusterFile, recordKeysOf } from '../../cluster-file/index.ts';
 import { FolderStore } from '../../node/backup/folder-store.ts';
 import { withKeys } from '../../node/backup/open-archive.ts';
-import { leaveRecord, lookForRecords, publishRecord } from './replacement-records.ts';
+import { leaveRecords, lookForRecords, publishRecord } from './replacement-records.ts';
 
 test('only the key of its own secret makes a record or a withdrawal count for a cluster', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'records-'));
@@ -17,7 +17,7 @@ test('only the key of its own secret makes a record or a withdrawal count for a 
   const store = new FolderStore(join(folder.path, 'archive'));
   const archive = withKeys(store, backupKeysOf(file));
   const replace = async (old: typeof file, token: string): Promise<void> => {
-    await leaveRecord(folder.path, old, token, 'https://new:2380');
+    await leaveRecords(archive, folder.path, old, { token, peerUrls: ['https://new:2380'] });
     await publishRecord(archive, folder.path);
   };
   const withdrawn = async () => (await lookForRecords(archive, file)).map((each) => each.isWithdrawn).sort();
@@ -37,4 +37,9 @@ test('only the key of its own secret makes a record or a withdrawal count for a 
   assert.deepEqual(await withdrawn(), [true]);
   await replace(file, 'disaster');
   assert.deepEqual(await withdrawn(), [false, true]);
+
+  // This file is from before that restore, and from the first step of the rotation.
+  await replace({ ...former, nextSecret: file.secret }, 'second disaster');
+  assert.equal((await lookForRecords(archive, { ...file, token: 'disaster' })).length, 1);
+  assert.equal((await lookForRecords(archive, { ...file, token: 'second disaster' })).length, 0);
 });

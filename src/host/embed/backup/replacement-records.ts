@@ -1,12 +1,11 @@
 /** Connects the life cycle to the replacement records in the archive. This file is loaded at the first look. */
-import { createHash } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { timeText } from '../../../base/platform/index.ts';
 import { encodeUtf8 } from '../../../base/stdx/index.ts';
-import { type Archive, replacementName, replacementsOf } from '../../../member/backup/index.ts';
+import { type Archive, replacementNames, replacementsOf } from '../../../member/backup/index.ts';
 import type { ReplacementRecords } from '../../../member/lifecycle/index.ts';
-import { type ClusterFile, recordKeysOf } from '../../cluster-file/index.ts';
+import { backupKeyOf, type ClusterFile, recordKeysOf } from '../../cluster-file/index.ts';
 import { NodeEnvelope } from '../../node/backup/envelope.ts';
 import { readNote } from '../../node/backup/local-state.ts';
 import { withKeys } from '../../node/backup/open-archive.ts';
@@ -15,27 +14,33 @@ import { publishContent } from '../../node/fs/publish.ts';
 /** The record waits in the member's directory until the member serves. */
 const PENDING_NAME = 'replacement';
 
-/** `init` seals the record, so that the new member needs neither the old token nor the old key. */
-export async function leaveRecord(
+/** `init` seals the records, so that the new member needs neither the old token nor the old key. */
+export async function leaveRecords(
+  { store }: Archive,
   memberDir: string,
   old: ClusterFile,
-  token: string,
-  peerUrl: string,
+  { token, peerUrls: [peerUrl] }: Pick<ClusterFile, 'token' | 'peerUrls'>,
 ): Promise<string> {
-  const name = replacementName({ newSha256: () => createHash('sha256') }, old.token, token);
+  const names = await replacementNames(withKeys(store, recordKeysOf(old)), old.token, token);
   const content = encodeUtf8(JSON.stringify({ time: Date.now(), peerUrl }));
-  const sealed = await new NodeEnvelope(recordKeysOf(old)).seal(name, content);
+  // The old cluster may have finished the rotation that its file has begun.
+  const envelope = new NodeEnvelope([backupKeyOf(old.nextSecret ?? old.secret)]);
+  const records = await Promise.all(
+    names.map(async (name) => [name, (await envelope.seal(name, content)).toBase64()]),
+  );
   const path = join(memberDir, PENDING_NAME);
-  await publishContent(path, `${JSON.stringify({ name, sealed: sealed.toBase64() })}\n`);
+  await publishContent(path, `${JSON.stringify(Object.fromEntries(records))}\n`);
   return path;
 }
 
 export async function publishRecord(archive: Archive, memberDir: string): Promise<void> {
   const path = join(memberDir, PENDING_NAME);
-  const note = readNote<{ name: string; sealed: string }>(path);
+  const note = readNote<Record<string, string>>(path);
   if (note === undefined) return;
-  // A bucket that forbids overwriting would refuse the repetition of an upload that has arrived.
-  if (!(await archive.has(note.name))) await archive.store.put(note.name, Uint8Array.fromBase64(note.sealed));
+  for (const [name, sealed] of Object.entries(note)) {
+    // A bucket that forbids overwriting would refuse the repetition of an upload that has arrived.
+    if (!(await archive.has(name))) await archive.store.put(name, Uint8Array.fromBase64(sealed));
+  }
   await rm(path, { force: true });
 }
 

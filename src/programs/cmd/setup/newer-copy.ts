@@ -56,7 +56,7 @@ interface Newer {
   readonly name: string;
   readonly folders: MemberFolders;
   /** Undefined if the copy is too damaged to be exported. */
-  readonly export?: { readonly revision: number; readonly flag: string };
+  readonly export?: { readonly revision: number; readonly flag: string; readonly isSameLog: boolean };
 }
 
 async function compare(
@@ -79,13 +79,19 @@ async function compare(
     const { appliedIndex, store, cluster, auth } = member.machine;
     const peerIds = [...cluster.list().map(({ id }) => id), ...cluster.removedIds()];
     // A cluster that was restored from this state has another log, but a higher revision, and root's password tells its secret.
-    const isNewer = state.sharesLogWith({ ...copy, peerIds })
+    const isSameLog = state.sharesLogWith({ ...copy, peerIds });
+    if (isSameLog && appliedIndex > state.index && store.revision === state.revision) {
+      console.error(
+        `warning: the preserved copy ${name} has later entries. They have changed no key, but may have changed users, certificates or leases`,
+      );
+    }
+    const isNewer = isSameLog
       ? isAhead({ index: appliedIndex, revision: store.revision }, state)
       : old !== undefined &&
         store.revision > state.revision &&
         (await hasPassword(auth, rootPasswordOf(old), passwordHasher(0)));
     const flag = whole === undefined ? '--database-only' : '--newest-log';
-    return isNewer ? { name, folders, export: { revision: store.revision, flag } } : damaged;
+    return isNewer ? { name, folders, export: { revision: store.revision, flag, isSameLog } } : damaged;
   } finally {
     await member.close();
   }
@@ -123,12 +129,17 @@ export async function refuseNewerCopy(
       );
       continue;
     }
-    const problem = `${what} is ahead of what ${isOnPurpose ? 'is' : 'would be'} restored, at revision ${readable.revision}`;
+    const relation = readable.isSameLog
+      ? 'is ahead of'
+      : 'is of a cluster that a restore has made, and differs from';
+    const problem = `${what} ${relation} what ${isOnPurpose ? 'is' : 'would be'} restored, at revision ${readable.revision}`;
     if (!isOnPurpose) {
       const sudo = process.getuid?.() === 0 ? 'sudo ' : '';
-      throw new CommandError(
-        `${problem}, so nothing is restored. To continue from that copy, run:\n  ${sudo}quoinutl export ${operands} ${readable.flag}\n  ${sudo}${commandWith('survivor.db')}\nTo restore the older state on purpose, repeat this command with --go-back`,
-      );
+      const commands = `  ${sudo}quoinutl export ${operands} ${readable.flag}\n  ${sudo}${commandWith('survivor.db')}`;
+      const ways = readable.isSameLog
+        ? `To continue from that copy, run:\n${commands}\nTo restore the older state on purpose, repeat this command with --go-back`
+        : `If that cluster was a drill, repeat this command with --go-back. If it has served your applications, continue from it:\n${commands} --backup-url NEW-URL`;
+      throw new CommandError(`${problem}, so nothing is restored. ${ways}`);
     }
     console.error(`warning: ${problem}. The copy is kept`);
   }

@@ -14,7 +14,7 @@ import {
 } from '../../../host/data-dir/backup/folders.ts';
 import { layoutOf } from '../../../host/data-dir/takeover/layout.ts';
 import { hasLostLog } from '../../../host/embed/backup/hooks.ts';
-import { leaveRecord } from '../../../host/embed/backup/replacement-records.ts';
+import { leaveRecords } from '../../../host/embed/backup/replacement-records.ts';
 import { openSource, type Source } from '../../../host/embed/backup/restore-source.ts';
 import { openOnDisk } from '../../../host/embed/storage.ts';
 import { SYSTEM } from '../../../host/embed/supervision.ts';
@@ -25,7 +25,14 @@ import { CommandError } from '../../tool/command-error.ts';
 import { StepProgress } from '../../tool/step-progress.ts';
 import { linesOf } from '../../tool/terminal-log.ts';
 import { bumpTo } from '../../utl/commands/backup-bump.ts';
-import { absoluteUrl, locationOf, readOldBackup, refuseLivingArchive } from './bucket.ts';
+import {
+  absoluteUrl,
+  locationOf,
+  readOldBackup,
+  refuseLivingArchive,
+  refuseOutdatedFile,
+  withArchive,
+} from './bucket.ts';
 import type { Host } from './host.ts';
 import { isAhead, refuseNewerCopy, type State, stateOfSnapshot } from './newer-copy.ts';
 
@@ -38,9 +45,12 @@ export function sharesBackup({ backupUrl }: ClusterFile, old: ClusterFile): bool
 }
 
 /** The member uploads the record once it serves. */
-export async function recordReplacement(host: Host, { token }: ClusterFile, old: ClusterFile): Promise<void> {
+export async function recordReplacement(host: Host, file: ClusterFile, old: ClusterFile): Promise<void> {
   const { memberDir } = layoutOf(host.dataDir, '');
-  host.giveToService(await leaveRecord(memberDir, old, token, host.peerUrl));
+  const source = { location: locationOf(old.backupUrl!, 'backup-url'), keyFile: '' };
+  host.giveToService(
+    await withArchive(source, old, (archive) => leaveRecords(archive, memberDir, old, file)),
+  );
 }
 
 /** True if the snapshot is of the cluster that wrote the backup, and has all that is in it. */
@@ -108,6 +118,7 @@ export class Restore implements Disposable {
     const isFile = location.kind === 'folder' && !statSync(url).isDirectory();
     const snapshot = isFile ? stateOfSnapshot(url) : undefined;
     const backup = snapshot && old && (await readOldBackup(old, keyFile));
+    if (old !== undefined && !given.is('new-secret')) await refuseOutdatedFile(old, host, backup ?? []);
     const isBumpGiven = given.isGiven('restore-bump-revision');
     const bumpRevision = isBumpGiven
       ? given.number('restore-bump-revision')

@@ -29,7 +29,7 @@ export const backupReinstate: Command = {
         console.log(`Withdrew the record of the restore at ${timeText(record.time)} on ${record.peerUrl}.`);
       }
       console.log(
-        'The cluster of this file may serve, and its stopped members resume within seconds. Stop the restored cluster, or both will accept writes.',
+        'The cluster of this file may serve, and its stopped members resume within seconds. Stop the restored cluster, or both will accept writes. Then delete its timeline, which "backup list" shows, with "backup prune --timeline".',
       );
     });
   },
