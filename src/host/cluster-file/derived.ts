@@ -36,6 +36,11 @@ export function backupKeysOf(file: Secrets & Pick<ClusterFile, 'oldBackupKeys'>)
   return [...recordKeysOf(file), ...file.oldBackupKeys];
 }
 
+/** The empty role by which the data says that the secret with this key of the backup has been dropped. */
+export function droppedSecretRole(backupKey: Buffer): string {
+  return `dropped-secret/${idOf(backupKey)}`;
+}
+
 /** True if the file has once had the secret, and keeps only its key of the backup. */
 export function hasDropped({ oldBackupKeys }: ClusterFile, secret: Buffer): boolean {
   return oldBackupKeys.some((key) => key.equals(backupKeyOf(secret)));

@@ -26,6 +26,7 @@ export {
   type Authority,
   backupKeyOf,
   backupKeysOf,
+  droppedSecretRole,
   hasDropped,
   idOf,
   recordKeysOf,

@@ -98,6 +98,12 @@ export async function resetPassword(
   else log.log('warn', 'failed to reset the root password', { error });
 }
 
+/** A failure is left to the caller's next look at the roles. */
+export async function addRole(member: Member, name: string): Promise<void> {
+  const request = requestOf(RequestKind.AUTH_ROLE_ADD, AuthRoleAddRequest, { name });
+  await propose(member, request, { user: ROOT, revision: member.machine.auth.revision });
+}
+
 /** If there is a root password, resolves when authentication is on or the member has stopped. The member must be ready. */
 export async function requireRootPassword(
   { rootPassword, clusterFile, resetRootPasswordAt, bcryptCost, setup }: ServerConfig,

@@ -5,10 +5,10 @@ import { type Endpoint, METHOD_NOT_ALLOWED } from '../../member/api/index.ts';
 import { askPeer, type Closing } from '../../member/lifecycle/index.ts';
 import type { Member } from '../../member/server/index.ts';
 import { ROOT } from '../../store/auth/index.ts';
-import { type HeldFile, rootPasswordOf, USERS_PATH } from '../cluster-file/index.ts';
+import { droppedSecretRole, type HeldFile, rootPasswordOf, USERS_PATH } from '../cluster-file/index.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { passwordHasher } from './password-hasher.ts';
-import { hasPassword, resetPassword } from './root-user.ts';
+import { addRole, hasPassword, resetPassword } from './root-user.ts';
 
 const CHECK_MS = 500;
 
@@ -49,7 +49,7 @@ async function passwordOfRoot({ member, file, hasher }: RotationParts): Promise<
   return (await hasPassword(member.machine.auth, rootPasswordOf(file.current), hasher)) ? 'derived' : 'other';
 }
 
-/** Notes which password root has after a rotation. As the leader, replaces the former one. Resolves when the member closes. */
+/** Notes which password root has after a rotation. As the leader, records the rotation, and replaces the former password. Resolves when the member closes. */
 export async function finishRotations(
   { clusterFile: file, bcryptCost }: ServerConfig,
   given: Pick<RotationParts, 'member' | 'http' | 'log'>,
@@ -67,7 +67,12 @@ export async function finishRotations(
     if (file.rootPassword === undefined || serial !== checked)
       file.rootPassword = await passwordOfRoot(parts);
     checked = serial;
-    if (file.rootPassword !== 'former' || !member.isLeader || !(await haveAllDropped(parts))) continue;
+    const [mark] = current.oldBackupKeys.slice(0, 1).map(droppedSecretRole);
+    const lacksMark = mark !== undefined && auth.role(mark) === undefined;
+    const isDue = member.isLeader && (lacksMark || file.rootPassword === 'former');
+    if (!isDue || !(await haveAllDropped(parts))) continue;
+    if (lacksMark) await addRole(member, mark);
+    if (file.rootPassword !== 'former') continue;
     const hash = (await hasher.hash(rootPasswordOf(current))).toBase64();
     // The log has no conditional change of a password, so this looks again just before it proposes.
     if ((await isCurrent(member)) && auth.serialOf(ROOT) === serial && !closing.hasBegun)

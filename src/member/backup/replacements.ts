@@ -42,7 +42,7 @@ export function replacementsOf(archive: Archive, token: string): Promise<StoredR
 }
 
 /**
- * Resolves with the names of a restore's records. The old file may be from before earlier restores, so the clusters that
+ * Resolves with the starts of the names of a restore's records. The old file may be from before earlier restores, so the clusters that
  * those have made are replaced too. A name has the new token, because a withdrawn record must not hide a later one.
  */
 export async function replacementNames(
@@ -54,7 +54,7 @@ export async function replacementNames(
   const replaced = new Set([hashOf(archive, oldToken)]);
   for (const hash of replaced) {
     for (const { name } of await recordsIn(archive, folderOf(hash)))
-      replaced.add(name.slice(folderOf(hash).length));
+      replaced.add(name.slice(folderOf(hash).length).split('-')[0]!);
   }
   return [...replaced].filter((hash) => hash !== own).map((hash) => folderOf(hash) + own);
 }

@@ -1,7 +1,7 @@
 /** Hosts that take their settings from the cluster, and stand behind a load balancer. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -57,6 +57,10 @@ test('hosts that join get the settings of the cluster', async (t) => {
   assert.deepEqual(readdirSync(b.folder), []);
   prepare(b, key, 'name: a');
   assert.match((await joining(b)).stderr, /has name: a, but this command needs b/);
+  prepare(b, key, `listen-client-urls: https://${a.address}`);
+  assert.match((await joining(b)).stderr, /has listen-client-urls: .*, but this command needs/);
+  prepare(b, key, both(a));
+  assert.match((await joining(b)).stderr, /advertises the address of the member a/);
   prepare(b, key, 'heartbeat-interval: 400');
   assert.match((await joining(b)).stderr, /election-timeout\[500ms\] should be at least/);
   prepare(b, both(b), key, 'quota-backend-bytes: 400000000');
@@ -67,6 +71,9 @@ test('hosts that join get the settings of the cluster', async (t) => {
   const written = readFileSync(b.config, 'utf8');
   assert.equal((await joining(b)).code, 0);
   assert.equal(readFileSync(b.config, 'utf8'), written);
+  prepare(c, key);
+  assert.ok((await joining(c)).stdout.includes(`advertise-client-urls: https://${c.address},${advertised}`));
+  rmSync(c.folder, { recursive: true });
   prepare(c, `advertise-client-urls: ${advertised}`, key, 'backup-interval: 2s');
   assert.match((await joining(c)).stderr, /differ in quota-backend-bytes .* takes 400000000/);
   await c.start().voters('abc');

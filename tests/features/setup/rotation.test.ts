@@ -1,7 +1,7 @@
 /** Users with certificates, and the replacement of the secret, on a cluster of `init` and `join`. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect as connectHttp2 } from 'node:http2';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -215,8 +215,6 @@ async function rotate(t: TestContext, [d, ...hosts]: readonly SetupHost[], old: 
 test('users log in by certificates, and the secret is replaced under their writes', async (t) => {
   const hosts = await SetupHost.prepare(t, 'abcd');
   const [a, b, c, d] = hosts as [SetupHost, SetupHost, SetupHost, SetupHost];
-  mkdirSync(join(a.folder, 'etc'));
-  writeFileSync(join(a.folder, 'etc/quoin.yml'), 'backup-interval: 100ms\n');
   await a.init(`--backup-url=${at('archive')}`);
   await Promise.all([b.join(a), c.join(a)]);
   await c.voters('abc');
@@ -253,11 +251,9 @@ test('users log in by certificates, and the secret is replaced under their write
   assert.doesNotMatch((await as('new', 'doctor', '--hashes=false')).stdout, /rotation/);
 
   await a.ctl('snapshot', 'save', at('saved.db'));
-  await eventually(async () =>
-    assert.match(
-      await d.refusal('init', `--restore-from=${at('saved.db')}`, `--cluster-file=${at('old')}`),
-      /has been replaced/,
-    ),
+  assert.match(
+    await d.refusal('init', `--restore-from=${at('saved.db')}`, `--cluster-file=${at('old')}`),
+    /has been replaced/,
   );
 
   copyFileSync(at('old'), b.file);

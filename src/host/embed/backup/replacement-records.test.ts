@@ -40,6 +40,7 @@ test('only the key of its own secret makes a record or a withdrawal count for a 
 
   // This file is from before that restore, and from the first step of the rotation.
   await replace({ ...former, nextSecret: file.secret }, 'second disaster');
-  assert.equal((await lookForRecords(archive, { ...file, token: 'disaster' })).length, 1);
+  for (const old of [former, file])
+    assert.equal((await lookForRecords(archive, { ...old, token: 'disaster' })).length, 1);
   assert.equal((await lookForRecords(archive, { ...file, token: 'second disaster' })).length, 0);
 });

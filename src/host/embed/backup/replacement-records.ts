@@ -5,7 +5,7 @@ import { timeText } from '../../../base/platform/index.ts';
 import { encodeUtf8 } from '../../../base/stdx/index.ts';
 import { type Archive, replacementNames, replacementsOf } from '../../../member/backup/index.ts';
 import type { ReplacementRecords } from '../../../member/lifecycle/index.ts';
-import { backupKeyOf, type ClusterFile, recordKeysOf } from '../../cluster-file/index.ts';
+import { backupKeysOf, type ClusterFile, recordKeysOf } from '../../cluster-file/index.ts';
 import { NodeEnvelope } from '../../node/backup/envelope.ts';
 import { readNote } from '../../node/backup/local-state.ts';
 import { withKeys } from '../../node/backup/open-archive.ts';
@@ -21,13 +21,17 @@ export async function leaveRecords(
   old: ClusterFile,
   { token, peerUrls: [peerUrl] }: Pick<ClusterFile, 'token' | 'peerUrls'>,
 ): Promise<string> {
-  const names = await replacementNames(withKeys(store, recordKeysOf(old)), old.token, token);
+  const keys = backupKeysOf(old);
+  const starts = await replacementNames(withKeys(store, keys), old.token, token);
   const content = encodeUtf8(JSON.stringify({ time: Date.now(), peerUrl }));
-  // The old cluster may have finished the rotation that its file has begun.
-  const envelope = new NodeEnvelope([backupKeyOf(old.nextSecret ?? old.secret)]);
-  const records = await Promise.all(
-    names.map(async (name) => [name, (await envelope.seal(name, content)).toBase64()]),
+  // The old hosts may be at any step of a rotation, so each key gets a record. A host ignores those of other keys.
+  const sealing = starts.flatMap((start) =>
+    keys.map(async (key, at) => {
+      const name = `${start}-${at}`;
+      return [name, (await new NodeEnvelope([key]).seal(name, content)).toBase64()];
+    }),
   );
+  const records = await Promise.all(sealing);
   const path = join(memberDir, PENDING_NAME);
   await publishContent(path, `${JSON.stringify(Object.fromEntries(records))}\n`);
   return path;

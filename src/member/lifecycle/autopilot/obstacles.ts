@@ -35,17 +35,18 @@ export interface JoinEvidence {
   readonly isReplacing: boolean;
 }
 
+function takenName({ view, name, peerUrls }: JoinEvidence, asker: Asker): string | undefined {
+  const namesake = view.cluster.members.find((each) => each.name === name && !hasUrlIn(each, peerUrls));
+  const remedy =
+    asker === 'member'
+      ? 'Stop this member and repeat "quoin join", which chooses another'
+      : 'Choose another with --name';
+  return namesake && `the member at ${namesake.peerUrls.join()} has the name ${name}. ${remedy}`;
+}
+
 /** Decides for a cluster that has no list of desired members. */
 export function obstacleToJoining(evidence: JoinEvidence, asker: Asker): string | undefined {
-  const { responses, view, name, peerUrls, isReplacing } = evidence;
-  const namesake = view.cluster.members.find((each) => each.name === name && !hasUrlIn(each, peerUrls));
-  if (namesake !== undefined) {
-    const remedy =
-      asker === 'member'
-        ? 'Stop this member and repeat "quoin join", which chooses another'
-        : 'Choose another with --name';
-    return `the member at ${namesake.peerUrls.join()} has the name ${name}. ${remedy}`;
-  }
+  const { responses, view, isReplacing } = evidence;
   // One more voter beside a dead one tolerates no further failure. A member that replaces itself adds none.
   const silent = isReplacing ? [] : votersOf(view).filter((voter) => isSilent(responses, view, voter));
   const hasOtherToken = (voter: ClusterMember): boolean => {
@@ -53,7 +54,7 @@ export function obstacleToJoining(evidence: JoinEvidence, asker: Asker): string 
     return token !== undefined && token !== view.report?.token;
   };
   const voter = silent.find(hasOtherToken) ?? silent[0];
-  if (voter === undefined) return undefined;
+  if (voter === undefined) return takenName(evidence, asker);
   const place = `the voter ${labelOf(voter)} at ${voter.peerUrls.join()}`;
   const removal = `remove it with "quoinctl --cluster-file FILE member remove ${voter.name || voter.id.toString(16)}"`;
   return hasOtherToken(voter)

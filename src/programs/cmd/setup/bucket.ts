@@ -1,13 +1,12 @@
 /** What `init` and `join` need to know about an archive. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { backupKeysOf, type ClusterFile, hasDropped } from '../../../host/cluster-file/index.ts';
+import { backupKeysOf, type ClusterFile } from '../../../host/cluster-file/index.ts';
 import type { RestoreConfig } from '../../../host/config/backup.ts';
 import { type Location, LocationError, parseLocation } from '../../../host/node/backup/location.ts';
 import { openArchive } from '../../../host/node/backup/open-archive.ts';
 import {
   type Archive,
   BackupError,
-  currentOf,
   headName,
   heartbeatMsOf,
   type Summary,
@@ -86,27 +85,6 @@ export async function readOldBackup(old: ClusterFile, keyFile: string): Promise<
     console.error(`warning: the old backup cannot be read: ${error.message}`);
     return [];
   });
-}
-
-/** A restore with a file from before a rotation would bring back the secret that was dropped. `backup` is the file's. */
-export async function refuseOutdatedFile(
-  old: ClusterFile,
-  host: Host,
-  backup: readonly Summary[],
-): Promise<void> {
-  let isOutdated = host.present !== undefined && hasDropped(host.present, old.secret);
-  for (const { timeline } of currentOf(backup)) {
-    // Only the first object that an archive opens tells an unknown key from damage.
-    const source = { location: locationOf(old.backupUrl!, 'backup-url'), keyFile: host.backupKeyFile };
-    isOutdated ||= await withArchive(source, old, (archive) => archive.readHead(timeline.id)).then(
-      () => false,
-      (error: unknown) => error instanceof BackupError && error.fault?.cause === 'key',
-    );
-  }
-  if (!isOutdated) return;
-  throw new CommandError(
-    'the secret of this cluster file has been replaced, so nothing is restored. Give the newer file. If that is lost, add --new-secret',
-  );
 }
 
 /** Resolves with the time until a running cluster would have written to the timeline again. */

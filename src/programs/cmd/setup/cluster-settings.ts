@@ -53,6 +53,7 @@ export function clusterSettingsOf(
   reports: readonly MemberReport[],
   host: Host,
   hasBackup: boolean,
+  balancers: readonly string[],
 ): ClusterSettings {
   const isLeader = ({ status }: MemberReport): number => Number(status?.leader === status?.header?.memberId);
   const all = reports.toSorted((a, b) => isLeader(b) - isLeader(a)).map(reportedSettings);
@@ -60,7 +61,7 @@ export function clusterSettingsOf(
   const own = host.presentSettings ?? new Map<string, FlagValue>();
   const [usual, effective] = [effectiveSettings(new Map(), hasBackup), effectiveSettings(own, hasBackup)];
   const lacking = FILE_SETTINGS.filter(
-    (name) => !own.has(name) && valuesOf(name).some((value) => value !== usual.get(name)),
+    (name) => String(own.get(name) ?? '') === '' && valuesOf(name).some((value) => value !== usual.get(name)),
   );
   if (lacking.length > 0) {
     throw new CommandError(
@@ -89,9 +90,14 @@ export function clusterSettingsOf(
       );
     if (value !== usual.get(name)) notes.push(`${name}: ${printable(value)}`);
   }
+  // Without the URL of a load balancer that the others advertise, the certificate would lack its name.
+  if (balancers.length > 0 && !own.has('advertise-client-urls')) {
+    values.set('advertise-client-urls', [...new Set([...host.clientUrls, ...balancers])].join());
+    notes.push(`advertise-client-urls: ${printable(values.get('advertise-client-urls')!)}`);
+  }
   if (reports.some(({ settings = [] }) => settings.length === 0)) {
     warnings.push(
-      `members of release 0.10 report only their quota, the sizes of requests, election timeouts and compaction. Compare the rest of their quoin.yml with ${host.configPath}, above all the settings of the backup and of TLS`,
+      `members of release 0.10 report only their quota, the sizes of requests, election timeouts and compaction. Compare the rest of their quoin.yml with ${host.configPath}, above all backup-key-file, the settings of TLS, and backup-retention, of which the shortest deletes backups`,
     );
   }
   return { values, notes, warnings };

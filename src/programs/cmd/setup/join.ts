@@ -1,7 +1,7 @@
 /** `quoin join` checks that this host can join, and writes its files and the mark. The member then adds itself. */
 import { existsSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
-import { currentEndpoints } from '../../../admin/doctor/index.ts';
+import { currentEndpoints, isBalancer } from '../../../admin/doctor/index.ts';
 import type { Arguments } from '../../../base/flags/arguments.ts';
 import { ToolFlagError } from '../../../base/flags/index.ts';
 import { includesUrl } from '../../../base/stdx/index.ts';
@@ -74,6 +74,19 @@ function refuseConflicts({ responses, view }: Found, others: readonly Member[], 
   const own = view.cluster.members.find((member) => !others.includes(member));
   if (own !== undefined && !isSilent(responses, view, own))
     throw new CommandError(`the member ${own.name} runs at ${host.peerUrl}. Correct --address`);
+  const prepared = String(host.presentSettings?.get('advertise-client-urls')).split(',');
+  const copied = others.find(({ peerUrls }) =>
+    peerUrls.some((url) =>
+      includesUrl(
+        prepared,
+        url.replace(/\d+$/, (port) => `${Number(port) - PEER}`),
+      ),
+    ),
+  );
+  if (copied !== undefined)
+    throw new CommandError(
+      `${host.configPath} advertises the address of the member ${copied.name}. Remove advertise-client-urls there`,
+    );
   const evidence = { responses, view, name: host.name, peerUrls: [host.peerUrl] };
   const obstacle = obstacleToJoining({ ...evidence, isReplacing: own !== undefined }, 'command');
   if (obstacle !== undefined) throw new CommandError(obstacle);
@@ -125,7 +138,9 @@ async function prepare(given: Arguments, file: ClusterFile, host: Host): Promise
   if (isNameTaken && !given.isGiven('name')) host.name = host.addresses[0]!.host;
   refuseConflicts(found, others, host);
   const reports = await peers.reports(found.running);
-  const settings = clusterSettingsOf(reports, host, file.backupUrl !== undefined);
+  const advertised = others.flatMap(({ clientUrls }) => clientUrls);
+  const balancers = advertised.filter((url) => isBalancer(others, url));
+  const settings = clusterSettingsOf(reports, host, file.backupUrl !== undefined, balancers);
   host.clusterSettings = settings.values;
   // A member that was removed may be waiting with these very files. It checks its address itself.
   if (!isRepeated || isNameTaken) {
@@ -137,8 +152,11 @@ async function prepare(given: Arguments, file: ClusterFile, host: Host): Promise
       );
   }
   const peerUrls = [...others.flatMap((member) => member.peerUrls), host.peerUrl];
-  const advertised = [...others.flatMap(({ clientUrls }) => clientUrls), ...host.clientUrls];
-  const own = { ...file, peerUrls, endpoints: currentEndpoints(file.endpoints, advertised, reports) };
+  const own = {
+    ...file,
+    peerUrls,
+    endpoints: currentEndpoints(file.endpoints, [...advertised, ...host.clientUrls], reports),
+  };
   await host.begin(own, 'quoin join');
   await publishContent(markPath, joinMarkText(file.token, peerUrls));
   host.giveToService(markPath);

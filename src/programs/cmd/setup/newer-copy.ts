@@ -1,6 +1,6 @@
 /** Finds the preserved data directories on this host that have changes which a restore would leave out. */
 import { existsSync } from 'node:fs';
-import { shellWord } from '../../../base/stdx/index.ts';
+import { decodeUtf8, encodeUtf8, shellWord } from '../../../base/stdx/index.ts';
 import { type ClusterFile, rootPasswordOf } from '../../../host/cluster-file/index.ts';
 import { FileCopies } from '../../../host/data-dir/copies/file-copies.ts';
 import { folderFlagsOf } from '../../../host/data-dir/folder-flags.ts';
@@ -42,6 +42,18 @@ export function stateOfSnapshot(path: string): State {
       sharesLogWith: ({ memberId = '0', peerIds = [] }) =>
         [BigInt(`0x${memberId}`), ...peerIds].some((id) => cluster.knows(id)),
     };
+  } finally {
+    source.close();
+  }
+}
+
+export function rolesOfSnapshot(path: string): string[] {
+  const source = openSnapshot(path, 'open');
+  try {
+    const names: string[] = [];
+    for (const cursor = checkedBoltFile(source, 'skip').bucket(encodeUtf8('authRoles')); cursor?.next();)
+      names.push(decodeUtf8(cursor.buf, cursor.keyStart, cursor.keyEnd));
+    return names;
   } finally {
     source.close();
   }
@@ -138,7 +150,7 @@ export async function refuseNewerCopy(
       const commands = `  ${sudo}quoinutl export ${operands} ${readable.flag}\n  ${sudo}${commandWith('survivor.db')}`;
       const ways = readable.isSameLog
         ? `To continue from that copy, run:\n${commands}\nTo restore the older state on purpose, repeat this command with --go-back`
-        : `If that cluster was a drill, repeat this command with --go-back. If it has served your applications, continue from it:\n${commands} --backup-url NEW-URL`;
+        : `If that cluster was a drill, repeat this command with --go-back. If it has served your applications, continue from it:\n${commands} --backup-url <a new URL>`;
       throw new CommandError(`${problem}, so nothing is restored. ${ways}`);
     }
     console.error(`warning: ${problem}. The copy is kept`);

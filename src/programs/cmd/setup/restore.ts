@@ -3,7 +3,14 @@ import { existsSync, statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { Arguments } from '../../../base/flags/arguments.ts';
 import { type LogSink, timeText } from '../../../base/platform/index.ts';
-import { type ClusterFile, HeldFile } from '../../../host/cluster-file/index.ts';
+import {
+  backupKeyOf,
+  type ClusterFile,
+  droppedSecretRole,
+  HeldFile,
+  hasDropped,
+  secretsOf,
+} from '../../../host/cluster-file/index.ts';
 import type { RestoreConfig } from '../../../host/config/backup.ts';
 import type { ServerConfig } from '../../../host/config/server-config.ts';
 import {
@@ -25,16 +32,9 @@ import { CommandError } from '../../tool/command-error.ts';
 import { StepProgress } from '../../tool/step-progress.ts';
 import { linesOf } from '../../tool/terminal-log.ts';
 import { bumpTo } from '../../utl/commands/backup-bump.ts';
-import {
-  absoluteUrl,
-  locationOf,
-  readOldBackup,
-  refuseLivingArchive,
-  refuseOutdatedFile,
-  withArchive,
-} from './bucket.ts';
+import { absoluteUrl, locationOf, readOldBackup, refuseLivingArchive, withArchive } from './bucket.ts';
 import type { Host } from './host.ts';
-import { isAhead, refuseNewerCopy, type State, stateOfSnapshot } from './newer-copy.ts';
+import { isAhead, refuseNewerCopy, rolesOfSnapshot, type State, stateOfSnapshot } from './newer-copy.ts';
 
 const WORDING = { retryWith: 'repeat this command with', flagPrefix: '--' };
 
@@ -71,6 +71,17 @@ function bumpAbove(backup: readonly Summary[], snapshot: State): number | undefi
     `warning: if the cluster has been restored since this file was saved, its revisions repeat. In that case give --restore-bump-revision=${2 * REVISION_STEP}, and add a billion for each further restore`,
   );
   return undefined;
+}
+
+/** A restore with a file from before a rotation would bring back the secret that was dropped. `roles` are those of the data. */
+function refuseOutdatedFile(old: ClusterFile, { present }: Host, roles: readonly string[]): void {
+  const isDropped = (secret: Buffer): boolean =>
+    (present !== undefined && hasDropped(present, secret)) ||
+    roles.includes(droppedSecretRole(backupKeyOf(secret)));
+  if (!secretsOf(old).every(isDropped)) return;
+  throw new CommandError(
+    'the secret of this cluster file has been replaced, so nothing is restored. Give the newer file. If that is lost, add --new-secret',
+  );
 }
 
 /** Shows the progress of a restore, and all its warnings. */
@@ -118,7 +129,8 @@ export class Restore implements Disposable {
     const isFile = location.kind === 'folder' && !statSync(url).isDirectory();
     const snapshot = isFile ? stateOfSnapshot(url) : undefined;
     const backup = snapshot && old && (await readOldBackup(old, keyFile));
-    if (old !== undefined && !given.is('new-secret')) await refuseOutdatedFile(old, host, backup ?? []);
+    if (old !== undefined && !given.is('new-secret'))
+      refuseOutdatedFile(old, host, isFile ? rolesOfSnapshot(url) : []);
     const isBumpGiven = given.isGiven('restore-bump-revision');
     const bumpRevision = isBumpGiven
       ? given.number('restore-bump-revision')

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { type Document, isMap, parseDocument, Scalar, YAMLMap } from 'yaml';
 import { type FlagValue, parseFlagValue } from '../../../base/flags/go-flags.ts';
+import { includesUrl } from '../../../base/stdx/index.ts';
 import { parseConfigFile } from '../../../host/config/config-file.ts';
 import { SERVER_FLAGS } from '../../../host/config/flags/server-flags.ts';
 import { readServerConfig } from '../../../host/config/server-config.ts';
@@ -15,6 +16,15 @@ export const USUAL_SETTINGS = { 'auto-compaction-retention': '24h', 'backup-veri
 
 /** The command has checked these and the cluster file names some, so a prepared file cannot overrule them. */
 const FIXED = ['name', 'data-dir', 'initial-advertise-peer-urls', 'cluster-file', 'backup-url'];
+
+/** A prepared file may add to these. One that lacks this host's address is a copy of another host's. */
+const ADDRESSES = ['listen-client-urls', 'listen-peer-urls'];
+
+function covers(urls: string, wanted: string): boolean {
+  const given = urls.split(',').map((url) => url.trim());
+  const isWildcard = (url: string): boolean => /\/\/(0\.0\.0\.0|\[::\]):/.test(url);
+  return [...given, wanted].some(isWildcard) || includesUrl(given, wanted.split(',')[0]!);
+}
 
 /** Values in the form of their flags. */
 type Settings = Readonly<Record<string, string | undefined>>;
@@ -53,8 +63,9 @@ function inFile(name: string, text: string): FlagValue | undefined {
 }
 
 function refuseConflict(present: ReadonlyMap<string, FlagValue>, wanted: Settings, path: string): void {
-  for (const name of FIXED.filter((each) => present.has(each))) {
+  for (const name of [...FIXED, ...ADDRESSES].filter((each) => present.has(each))) {
     const text = String(present.get(name));
+    if (ADDRESSES.includes(name) && covers(text, wanted[name]!)) continue;
     const isPath = name === 'data-dir' || name === 'cluster-file';
     if ((isPath ? resolve(text) : text) === (wanted[name] ?? '')) continue;
     throw new CommandError(

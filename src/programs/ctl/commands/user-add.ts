@@ -45,6 +45,10 @@ export const userAdd: Command = {
       call.isGiven('interactive');
     const { name, password } =
       isWhole && !hasPassword ? { name: given, password: directory && '' } : await credentialsOf(call, given);
+    if (directory !== undefined && !hasPassword && given.includes(':'))
+      throw badArguments(
+        'with --cert, a colon is ambiguous. Add --no-password if it is part of the name, or give the password with --new-user-password',
+      );
     if (isWhole) {
       const certificate =
         directory === undefined
