@@ -54,7 +54,12 @@ export {
   summarizeAll,
 } from './read/summary.ts';
 export { lostTimelines, type Verified, verifyTimeline } from './read/verify.ts';
-export { replacementNames, replacementsOf, withdrawReplacement } from './replacements.ts';
+export {
+  replacementNames,
+  replacementsOf,
+  type StoredReplacement,
+  withdrawReplacement,
+} from './replacements.ts';
 export type { Lineage, LocalState, Progress } from './write/local-state.ts';
 export { endTimeline, pruneTimeline } from './write/prune.ts';
 export {

@@ -15,6 +15,7 @@ export interface ReplacementRecord {
   readonly peerUrl: string;
 }
 
+/** One restore. Its record is stored once for each key, under this name with a number appended. */
 export interface StoredReplacement extends ReplacementRecord {
   readonly name: string;
   readonly isWithdrawn: boolean;
@@ -36,9 +37,16 @@ function readAuthentic<T>(archive: Archive, name: string): Promise<T | undefined
   });
 }
 
-/** `archive` must have only the keys that may seal a record about the cluster with this token. */
-export function replacementsOf(archive: Archive, token: string): Promise<StoredReplacement[]> {
-  return recordsIn(archive, folderOf(hashOf(archive, token)));
+/**
+ * `archive` must have only the keys that may seal a record about the cluster with this token. `everKnown` has the dropped
+ * keys too, because a withdrawal must outlast a rotation.
+ */
+export function replacementsOf(
+  archive: Archive,
+  everKnown: Archive,
+  token: string,
+): Promise<StoredReplacement[]> {
+  return recordsIn(archive, everKnown, folderOf(hashOf(archive, token)));
 }
 
 /**
@@ -53,19 +61,21 @@ export async function replacementNames(
   const own = hashOf(archive, newToken);
   const replaced = new Set([hashOf(archive, oldToken)]);
   for (const hash of replaced) {
-    for (const { name } of await recordsIn(archive, folderOf(hash)))
-      replaced.add(name.slice(folderOf(hash).length).split('-')[0]!);
+    for (const { name } of await recordsIn(archive, archive, folderOf(hash)))
+      replaced.add(name.slice(folderOf(hash).length));
   }
   return [...replaced].filter((hash) => hash !== own).map((hash) => folderOf(hash) + own);
 }
 
-async function recordsIn(archive: Archive, folder: string): Promise<StoredReplacement[]> {
+async function recordsIn(archive: Archive, everKnown: Archive, folder: string): Promise<StoredReplacement[]> {
   const names = await collect(archive.store.list(folder));
   const found: StoredReplacement[] = [];
-  for (const name of names.filter((each) => !each.endsWith(WITHDRAWN))) {
-    const record = await readAuthentic<ReplacementRecord>(archive, name);
+  for (const copy of names.filter((each) => !each.endsWith(WITHDRAWN))) {
+    const name = copy.replace(/-\d+$/, '');
+    if (found.some((each) => each.name === name)) continue;
+    const record = await readAuthentic<ReplacementRecord>(archive, copy);
     if (record === undefined) continue;
-    const withdrawal = names.includes(name + WITHDRAWN) && (await readAuthentic(archive, name + WITHDRAWN));
+    const withdrawal = names.includes(name + WITHDRAWN) && (await readAuthentic(everKnown, name + WITHDRAWN));
     found.push({ ...record, name, isWithdrawn: Boolean(withdrawal) });
   }
   return found;

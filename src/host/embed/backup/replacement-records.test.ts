@@ -3,13 +3,13 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { replacementsOf, withdrawReplacement } from '../../../member/backup/index.ts';
+import { withdrawReplacement } from '../../../member/backup/index.ts';
 import { backupKeysOf, newClusterFile, recordKeysOf } from '../../cluster-file/index.ts';
 import { FolderStore } from '../../node/backup/folder-store.ts';
 import { withKeys } from '../../node/backup/open-archive.ts';
-import { leaveRecords, lookForRecords, publishRecord } from './replacement-records.ts';
+import { leaveRecords, lookForRecords, publishRecord, replacementsFor } from './replacement-records.ts';
 
-test('only the key of its own secret makes a record or a withdrawal count for a cluster', async () => {
+test('a record counts only with the key of a present secret, and a withdrawal outlasts a rotation', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'records-'));
   const places = { endpoints: [], peerUrls: [] };
   const former = newClusterFile(places);
@@ -27,8 +27,8 @@ test('only the key of its own secret makes a record or a withdrawal count for a 
   assert.deepEqual(await withdrawn(), []);
   await replace(file, 'drill');
   const own = withKeys(store, recordKeysOf(file));
-  const [record] = await replacementsOf(own, file.token);
-  for (const keys of [[], recordKeysOf(former)]) {
+  const [record] = await replacementsFor(store, file);
+  for (const keys of [[], recordKeysOf(newClusterFile(places))]) {
     await withdrawReplacement(withKeys(store, keys), record!);
     assert.deepEqual(await withdrawn(), [false]);
   }
@@ -43,4 +43,18 @@ test('only the key of its own secret makes a record or a withdrawal count for a 
   for (const old of [former, file])
     assert.equal((await lookForRecords(archive, { ...old, token: 'disaster' })).length, 1);
   assert.equal((await lookForRecords(archive, { ...file, token: 'second disaster' })).length, 0);
+
+  // A host that has not begun the rotation withdraws the record of a drill with the prepared file.
+  const before = { ...former, token: 'rotating' };
+  const during = { ...before, nextSecret: file.secret };
+  await replace(during, 'drill');
+  await withdrawReplacement(
+    withKeys(store, recordKeysOf(before)),
+    (await replacementsFor(store, before))[0]!,
+  );
+  for (const step of [before, during, { ...file, token: 'rotating' }])
+    assert.deepEqual(
+      (await lookForRecords(archive, step)).map((each) => each.isWithdrawn),
+      [true],
+    );
 });

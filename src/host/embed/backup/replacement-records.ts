@@ -3,7 +3,12 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { timeText } from '../../../base/platform/index.ts';
 import { encodeUtf8 } from '../../../base/stdx/index.ts';
-import { type Archive, replacementNames, replacementsOf } from '../../../member/backup/index.ts';
+import {
+  type Archive,
+  replacementNames,
+  replacementsOf,
+  type StoredReplacement,
+} from '../../../member/backup/index.ts';
 import type { ReplacementRecords } from '../../../member/lifecycle/index.ts';
 import { backupKeysOf, type ClusterFile, recordKeysOf } from '../../cluster-file/index.ts';
 import { NodeEnvelope } from '../../node/backup/envelope.ts';
@@ -48,11 +53,16 @@ export async function publishRecord(archive: Archive, memberDir: string): Promis
   await rm(path, { force: true });
 }
 
+/** The restores that have replaced the cluster of this file. */
+export function replacementsFor(store: Archive['store'], file: ClusterFile): Promise<StoredReplacement[]> {
+  return replacementsOf(withKeys(store, recordKeysOf(file)), withKeys(store, backupKeysOf(file)), file.token);
+}
+
 export async function lookForRecords(
   archive: Archive,
   file: ClusterFile,
 ): ReturnType<ReplacementRecords['look']> {
-  const found = await replacementsOf(withKeys(archive.store, recordKeysOf(file)), file.token);
+  const found = await replacementsFor(archive.store, file);
   return found.map(({ name, time, peerUrl, isWithdrawn }) => ({
     id: name,
     text: `a restore at ${timeText(time)} has replaced this cluster with one that began at ${peerUrl}`,

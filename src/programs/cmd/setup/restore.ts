@@ -78,9 +78,9 @@ function refuseOutdatedFile(old: ClusterFile, { present }: Host, roles: readonly
   const isDropped = (secret: Buffer): boolean =>
     (present !== undefined && hasDropped(present, secret)) ||
     roles.includes(droppedSecretRole(backupKeyOf(secret)));
-  if (!secretsOf(old).every(isDropped)) return;
+  if (!secretsOf(old).some(isDropped)) return;
   throw new CommandError(
-    'the secret of this cluster file has been replaced, so nothing is restored. Give the newer file. If that is lost, add --new-secret',
+    'a secret of this cluster file has been replaced, so nothing is restored. Give the newer file. If that is lost, add --new-secret',
   );
 }
 
