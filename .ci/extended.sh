@@ -60,7 +60,7 @@ step_diagnostics() {
 # A real Kubernetes API server on a cluster of `init` and `join`.
 step_api-server() {
   PATH=$PATH:$(from_conda kubernetes kubelet kubernetes=1.34.3 coredns=1.8.4)
-  npm test -- setup/kubernetes.test
+  npm test -- --all tests/features/api-server/
 }
 
 # Every RPC, option and error against both servers. `npm run test:long -- interop` alone adds three members and TLS.

@@ -11,6 +11,9 @@ const steps = [...SCRIPTS, DISCOVERY].flatMap(({ commands }) => Object.values(co
 
 /** Commands that etcdctl 3.5 lacks. */
 const OWN_COMMANDS = [
+  'cert issue',
+  'cert list',
+  'cert withdraw',
   'cluster-file',
   'console',
   'doctor',
@@ -34,7 +37,7 @@ const OWN_FLAGS = [
   ...['initial-cluster', 'initial-cluster-token', 'initial-advertise-peer-urls', 'initial-memory-map-size'],
   ...['bump-revision', 'mark-compacted', 'skip-hash-check', 'wal-dir', 'name', 'keep', 'prune'],
   ...['stream', 'auth-jwt-token', 'max-request-bytes', 'max-recv-bytes', 'line'],
-  ...['cluster-file', 'read', 'readwrite', 'all', 'wait'],
+  ...['cluster-file', 'read', 'readwrite', 'all', 'wait', 'admin'],
 ];
 test('every command is tried, with each of its flags', async () => {
   const missing: string[] = [];

@@ -7,6 +7,7 @@ import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { test } from 'node:test';
+import { clusterFileText, newClusterFile } from '../../../src/host/cluster-file/index.ts';
 import { Connection } from '../../../src/programs/ctl/connection.ts';
 import { runCtl } from '../../../src/programs/ctl/run-ctl.ts';
 import { Terminal } from '../../../src/programs/ctl/terminal.ts';
@@ -31,7 +32,10 @@ const read = (page: string): string => readFileSync(join(DOCS, page), 'utf8');
 
 /** A sentence may name these commands without their operands. */
 const NAMES_ONLY =
-  /^quoinctl (cluster-file|history|undo|import|lock|watch|member add( --learner)?|member remove|lease timetolive|snapshot save)$/;
+  /^quoinctl (cert issue|cluster-file|--cluster-file( access.quoin)?|history|undo|import|lock|watch|member add( --learner)?|member remove|lease timetolive|snapshot save)$/;
+
+/** These run on a host of `quoin init`, with its cluster file. */
+const NEEDS_SECRET = /cert issue| --cert |--backup-only|--new-secret/;
 
 /** In a container, a command has the container's variables. */
 const IN_CONTAINER = /^(docker|kubectl) exec /;
@@ -55,6 +59,7 @@ function commandsOf(page: string): string[] {
 /** Prints the line's number, the variables and the arguments of each call. */
 const RECORDER = `
 exec 3>&1 > /dev/null
+sudo() { "$@"; }
 quoinctl() {
   printf '%s\\0' "$LINE" >&3
   for name in $(compgen -e); do [[ $name != *CTL_* ]] || printf '%s=%s\\1' "$name" "\${!name}" >&3; done
@@ -67,7 +72,12 @@ async function expand(lines: readonly string[], home: string) {
   const settings = `
 export ETCDCTL_ENDPOINTS=https://a:2379,https://b:2379,https://c:2379
 export ETCDCTL_CACERT=~/ca.crt ETCDCTL_USER=root:secret`;
-  const script = [settings, RECORDER, 'NAME=a', ...lines.map((line, i) => `LINE=${i}\n${line}`)].join('\n');
+  const onHost = 'unset "${!ETCDCTL_@}"; export QUOINCTL_CLUSTER_FILE=~/cluster.quoin';
+  const steps = lines.map((line, i) => {
+    const command = line.replace('--cluster-file /etc/quoin/cluster.quoin ', '').replace('/etc/quoin/', '~/');
+    return `LINE=${i}\n${NEEDS_SECRET.test(line) ? `(${onHost}\n${command}\n)` : line}`;
+  });
+  const script = [settings, RECORDER, 'NAME=a', ...steps].join('\n');
   const clean = ['-i', `HOME=${home}`, `PATH=${process.env['PATH']}`];
   const { code, stdout, stderr } = await runCommand('env', [...clean, 'bash', '-euc', `cd\n${script}`]);
   assert.equal(code, 0, stderr);
@@ -86,7 +96,9 @@ const skip = skipUnless(findInPath('bash') !== undefined, 'bash is not installed
 test("the manual's commands work with the variables of its index", { skip }, async (t) => {
   const home = tempDir('manual');
   copyFileSync((await TestAuthority.make('manual')).ca, join(home, 'ca.crt'));
-  const lines = [...new Set(PAGES.flatMap(commandsOf))].map((line) => line.replace(/ ID$/, ' 1a2b'));
+  const lines = [...new Set(PAGES.flatMap(commandsOf))].map((line) => line.replace(/ (ID|SERIAL)$/, ' 1a2b'));
+  const file = newClusterFile({ endpoints: ['https://a:2379'], peerUrls: ['https://a:2380'] });
+  writeFileSync(join(home, 'cluster.quoin'), clusterFileText(file), { mode: 0o600 });
   const calls = await expand(lines, home);
   assert.ok(lines.length > 30);
   assert.deepEqual([...new Set(calls.map(({ line }) => line))], [...new Set(lines)]);
@@ -112,8 +124,10 @@ test("the manual's commands work with the variables of its index", { skip }, asy
     );
     const outcome = await runCtl(argv, terminal).catch((error: unknown) => error);
     const text = String(output.read() ?? '');
-    // This one needs no cluster, and DIR stands for a stopped member's folder.
-    const isOffline = line.endsWith('--data-dir DIR') && text.includes('DIR');
+    // These need no cluster, and DIR stands for a stopped member's folder.
+    const isOffline = line.includes('--backup-only')
+      ? outcome === 0
+      : line.endsWith('--data-dir DIR') && text.includes('DIR');
     if ((outcome !== ready && !isOffline) || text.includes('warning'))
       failures.push(`${line}\n${outcome} ${text}`);
   }

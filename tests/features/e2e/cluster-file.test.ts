@@ -153,7 +153,7 @@ async function checkTools(): Promise<void> {
   await output('quoinctl', ['get', 'a'], { env: { QUOINCTL_CLUSTER_FILE: path } });
   assert.match(
     (await run('quoinctl', ['cluster-file'], { cwd: folder })).stderr,
-    /--cluster-file is required/,
+    /needs the secret.*--cluster-file/,
   );
   assert.match(await refusal(`--endpoints=http://${members[0]!.endpoint}`, 'get', 'a'), /without TLS/);
   assert.ok(!(await refusal('--debug', 'get', 'a')).includes(rootPasswordOf(file)));

@@ -12,7 +12,7 @@ export const certWithdraw: Command = {
     // OpenSSL prints "serial=" before the number, or colons within it.
     const serial = call.args[0]?.replace(/^serial=|:/g, '');
     if (serial === undefined || call.args.length > 1 || !/^[\da-f]+$/i.test(serial))
-      throw badArguments('cert withdraw needs one serial number, as "cert list" shows it');
+      throw badArguments('cert withdraw needs one argument: a serial number, as "cert list" shows it');
     const { auth } = (await call.connect()).rpc;
     const response = await auth.roleDelete({ role: certificateRole(serial) }).catch((error: unknown) => {
       if (!isEtcdError(error) || error.reason !== 'ROLE_NOT_FOUND') throw error;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { ApiServer } from '../../etcd/consumers/kube-apiserver/api-server.ts';
 import { findInPath, skipUnless, sleep, tempDir } from '../../support/harness/index.ts';
-import { rotateAll, SetupHost } from './hosts.ts';
+import { rotateAll, SetupHost } from '../setup/hosts.ts';
 
 const program = findInPath('kube-apiserver');
 const skip = skipUnless(program !== undefined, 'kube-apiserver is not in the PATH');
