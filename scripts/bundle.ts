@@ -15,7 +15,7 @@ import { builtinModules } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { type InputOptions, type OutputOptions, type Plugin, type RolldownPlugin, rolldown } from 'rolldown';
 import { esmExternalRequirePlugin } from 'rolldown/plugins';
-import { compileFile } from '../src/host/node/runtime/compiled-file.ts';
+import { writeCodeCaches } from './code-caches.ts';
 import { writeLineTable } from './line-tables.ts';
 import { checkTypes, root } from './prepare.ts';
 
@@ -102,7 +102,7 @@ const HEAP_OUTPUT: OutputOptions = {
 /** People run this tool often, so its startup time matters. */
 const TOOL = { quoinctl: 'programs/cmd/quoinctl', 'compiled-file': 'host/node/runtime/compiled-file' };
 /**
- * A short command loads one file, stripped of whitespace and precompiled here. Names are kept for stack
+ * A short command loads one file, stripped of whitespace and precompiled. Names are kept for stack
  * traces.
  */
 const TOOL_START = 'tool-start';
@@ -159,26 +159,21 @@ async function bundlePrograms(): Promise<void> {
 
 async function bundleMember(folder: string): Promise<string[]> {
   const modules = await build(folder, inputsOf(MEMBER), MEMBER_OUTPUT);
-  await compileFile(join(folder, 'member/member.cjs'));
   await build(folder, inputsOf(HEAP), HEAP_OUTPUT, [], { moduleSideEffects: false });
   return modules;
 }
 
 /** Unused modules are dropped regardless of their side effects, which here only fill tables. */
-async function bundleTool(folder: string): Promise<string[]> {
-  const modules = await build(folder, inputsOf(TOOL), TOOL_OUTPUT, [], {
+function bundleTool(folder: string): Promise<string[]> {
+  return build(folder, inputsOf(TOOL), TOOL_OUTPUT, [], {
     moduleSideEffects: false,
   });
-  await compileFile(join(folder, 'shared', `${TOOL_START}.cjs`));
-  return modules;
 }
 
-async function bundleUtility(folder: string): Promise<string[]> {
-  const modules = await build(folder, inputsOf(UTILITY), UTILITY_OUTPUT, [], {
+function bundleUtility(folder: string): Promise<string[]> {
+  return build(folder, inputsOf(UTILITY), UTILITY_OUTPUT, [], {
     moduleSideEffects: (id) => id.includes('node_modules'),
   });
-  await compileFile(join(folder, 'utility/utility.cjs'));
-  return modules;
 }
 
 /**
@@ -341,4 +336,7 @@ function isPackage(folder: string): boolean {
   return existsSync(path) && JSON.parse(readFileSync(path, 'utf8')).version !== undefined;
 }
 
-if (import.meta.main) await (process.argv.includes('--whole') ? bundlePackage() : bundlePrograms());
+if (import.meta.main) {
+  await (process.argv.includes('--whole') ? bundlePackage() : bundlePrograms());
+  await writeCodeCaches(root);
+}

@@ -140,10 +140,11 @@ async function release(scratch: string): Promise<void> {
   const kinds = positionals.length > 0 ? positionals : KINDS.filter((kind) => kind !== 'rootfs');
   const out = resolve(flags.out);
   const needsNode = kinds.some((kind) => kind !== 'npm' && kind !== 'chart');
-  const payloads = (needsNode ? await runtimesOf(flags, scratch) : []).map((runtime) => {
+  const payloads: Payload[] = [];
+  for (const runtime of needsNode ? await runtimesOf(flags, scratch) : []) {
     console.log(`Node.js ${runtime.version} for ${runtime.architecture}`);
-    return buildPayload(runtime, join(scratch, runtime.architecture));
-  });
+    payloads.push(await buildPayload(runtime, join(scratch, runtime.architecture)));
+  }
   mkdirSync(out, { recursive: true });
   if (kinds.includes('image')) writeImages(payloads, flags.registry, publisher, out, scratch);
   if (kinds.includes('archive') || kinds.includes('deb')) {

@@ -1,7 +1,7 @@
 /** The folder that every kind of release contains: Quoin, its native modules, and Node.js in `node`. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { writeCodeCaches } from '../code-caches.ts';
 import {
   BUNDLES,
   bundledPackages,
@@ -53,15 +53,10 @@ function addDependencies({ folder, runtime }: Copy, scratch: string): void {
 }
 
 /** V8 accepts only a code cache of its own. Without one the programs start a little later. */
-function compileForRuntime({ folder, runtime }: Copy): void {
-  const compiler = pathToFileURL(join(REPOSITORY, 'src/host/node/runtime/compiled-file.ts')).href;
+async function compileForRuntime({ folder, runtime }: Copy): Promise<void> {
   const built = join(folder, 'dist/package');
-  for (const name of filesBelow(built).filter((each) => each.endsWith('.v8'))) {
-    rmSync(join(built, name));
-    if (!isNative(runtime.architecture)) continue;
-    const code = `import(${JSON.stringify(compiler)}).then(({ compileFile }) => compileFile(process.argv[1]))`;
-    run(runtime.path, ['-e', code, join(built, name.replace(/\.v8$/, ''))]);
-  }
+  for (const name of filesBelow(built).filter((each) => each.endsWith('.v8'))) rmSync(join(built, name));
+  if (isNative(runtime.architecture)) await writeCodeCaches(folder, runtime.path);
 }
 
 /** Symbols and debugging information are a tenth of the size. Another architecture is stripped only if its binutils are installed. */
@@ -84,7 +79,7 @@ function addLicences({ folder, runtime }: Copy, project: string): Component[] {
   return distinct([...copied, ...bundledPackages(folder)]);
 }
 
-export function buildPayload(runtime: Runtime, scratch: string): Payload {
+export async function buildPayload(runtime: Runtime, scratch: string): Promise<Payload> {
   const folder = join(scratch, 'payload');
   const copy = { folder, runtime };
   for (const part of [...BUNDLES, 'bin']) {
@@ -100,7 +95,7 @@ export function buildPayload(runtime: Runtime, scratch: string): Payload {
   const components = addLicences(copy, project);
   writeFile(join(folder, SBOM_NAME), sbomOf(components));
   stripBinaries(copy);
-  compileForRuntime(copy);
+  await compileForRuntime(copy);
   return { ...copy, components };
 }
 

@@ -6,12 +6,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { compileFile, loadCompiled } from './compiled-file.ts';
+import { loadCompiled } from './compiled-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quoin-compiled-'));
 after(() => rmSync(folder, { recursive: true }));
 
 const MODULE = fileURLToPath(new URL('./compiled-file.ts', import.meta.url));
+
+function compileFile(path: string): void {
+  const script = `const { loadCompiled, saveCompiled } = require(process.argv[1]); loadCompiled(process.argv[2]); saveCompiled();`;
+  execFileSync(process.execPath, ['-e', script, MODULE, path]);
+}
 
 function fileWith(name: string, text: string): string {
   const path = join(folder, name);
@@ -19,13 +24,13 @@ function fileWith(name: string, text: string): string {
   return path;
 }
 
-test('a compiled file is a module like others', async () => {
+test('a compiled file is a module like others', () => {
   fileWith('double.cjs', 'module.exports = (n) => 2 * n;');
   const path = fileWith(
     'sum.cjs',
     "const double = require('./double.cjs'); exports.of = (a, b) => double(a) + b;",
   );
-  await compileFile(path);
+  compileFile(path);
   assert.equal(loadCompiled(path), true);
   const sum = createRequire(join(folder, 'x.cjs'))(path) as { of(a: number, b: number): number };
   assert.equal(sum.of(20, 2), 42);
@@ -37,9 +42,9 @@ test('a file whose compiled code is missing is loaded all the same', () => {
   assert.equal(createRequire(path)(path), 42);
 });
 
-test('compiled code is ignored if it is damaged, cut off, or of another source of the same length', async () => {
+test('compiled code is ignored if it is damaged, cut off, or of another source of the same length', () => {
   const path = fileWith('changed.cjs', 'module.exports = () => 41;');
-  await compileFile(path);
+  compileFile(path);
   const sound = readFileSync(`${path}.v8`);
   const flipped = sound.map((byte, at) => (at === sound.length - 20 ? byte ^ 1 : byte));
   for (const damaged of [flipped, sound.subarray(0, -8), sound.subarray(0, 0)]) {
@@ -52,9 +57,9 @@ test('compiled code is ignored if it is damaged, cut off, or of another source o
   assert.equal(createRequire(path)(path)(), 42);
 });
 
-test('compiled code is ignored by another release or architecture of Node.js', async () => {
+test('compiled code is ignored by another release or architecture of Node.js', () => {
   const path = fileWith('travelled.cjs', '');
-  await compileFile(path);
+  compileFile(path);
   for (const [object, key] of [
     [process, 'arch'],
     [process.versions, 'node'],
@@ -68,9 +73,9 @@ test('compiled code is ignored by another release or architecture of Node.js', a
   assert.equal(loadCompiled(path), true);
 });
 
-test('another process takes it over, and does without it under other flags', async () => {
+test('another process takes it over, and does without it under other flags', () => {
   const path = fileWith('loaded.cjs', "console.log('loaded');");
-  await compileFile(path);
+  compileFile(path);
   const script = `import { loadCompiled } from ${JSON.stringify(MODULE)}; console.log(loadCompiled(${JSON.stringify(path)}));`;
   const outputWith = (...flags: string[]): string =>
     execFileSync(process.execPath, [...flags, '--input-type=module', '-e', script], { encoding: 'utf8' });

@@ -1,6 +1,6 @@
 /**
  * A CommonJS file that was compiled beforehand, into `FILE.v8`: compiling a large file takes longer than the
- * rest of a short command.
+ * rest of a short command. The cache has only the functions that a typical run calls, because V8 loads all of it.
  *
  * V8 checks little of what it is given, and crashes on code that is damaged or comes from another build of
  * Node.js with the same V8 version. So the file begins with a checksum of the build, the source and the code,
@@ -24,9 +24,8 @@ const compiledOf = (path: string): string => `${path}.v8`;
 
 const STAMP_BYTES = 8;
 
-function scriptOf(path: string, source: Buffer, cachedData?: Buffer): Script {
-  return new Script(Module.wrap(source.toString()), { filename: path, cachedData });
-}
+/** The files that this process has loaded. */
+const loaded = new Map<string, Script>();
 
 function stampOf(source: Buffer, code: Buffer): Buffer {
   const { arch, platform, versions, config } = process;
@@ -48,23 +47,24 @@ function compiledCodeOf(path: string, source: Buffer): Buffer | undefined {
   return stampOf(source, code).equals(content.subarray(0, STAMP_BYTES)) ? code : undefined;
 }
 
-/** Compiles every function of the file, for {@link loadCompiled}. */
-export async function compileFile(path: string): Promise<void> {
-  const { setFlagsFromString } = await import('node:v8');
-  const source = readFileSync(path);
-  setFlagsFromString('--no-lazy');
-  // The cache keeps this name for stack traces and profiles, so it must not be the path of the build.
-  const script = scriptOf(`${basename(dirname(path))}/${basename(path)}`, source);
-  // V8 records the current flags in the cache, and compares them when it loads the code.
-  setFlagsFromString('--lazy');
-  const code = script.createCachedData();
-  writeFileSync(compiledOf(path), Buffer.concat([stampOf(source, code), code]));
+/** Saves the functions that this process has compiled of each file that it has loaded. No flag of V8 may have changed. */
+export function saveCompiled(): void {
+  for (const [path, script] of loaded) {
+    const code = script.createCachedData();
+    writeFileSync(compiledOf(path), Buffer.concat([stampOf(readFileSync(path), code), code]));
+  }
 }
 
 /** Loads the file as `require` does, and for later calls of it. False if V8 had to compile it. */
 export function loadCompiled(path: string): boolean {
   const source = readFileSync(path);
-  const script = scriptOf(path, source, compiledCodeOf(path, source));
+  // The cache keeps this name for stack traces and profiles, so it must not be the path of the build.
+  const filename = `${basename(dirname(path))}/${basename(path)}`;
+  const script = new Script(Module.wrap(source.toString()), {
+    filename,
+    cachedData: compiledCodeOf(path, source),
+  });
+  loaded.set(path, script);
   const require = createRequire(path);
   const module = new Module(path);
   module.filename = path;
