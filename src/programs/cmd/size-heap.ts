@@ -13,6 +13,9 @@ import { readMemory } from '../../host/node/runtime/memory-limit.ts';
 
 const FLAG = 'memory-limit';
 
+/** A second start of Node.js is not worth a few percent. The default on a large machine is that close to the most that is wanted. */
+const hasHeapFor = (memoryBytes: number): boolean => heapLimitBytes() >= 0.97 * heapWantedFor(memoryBytes);
+
 /** Resolves with the text of `--memory-limit`, or with undefined if the command runs no member. */
 async function statedLimit(): Promise<string | undefined> {
   const parsed = parseFlags(KNOWN_FLAGS, process.argv.slice(2));
@@ -29,7 +32,7 @@ async function statedLimit(): Promise<string | undefined> {
 
 /** Resolves if the heap stays as it is. Otherwise the process starts again. */
 async function sizeHeap(): Promise<void> {
-  if (!mayEnlargeHeap() || heapLimitBytes() >= heapWantedFor(Number.MAX_SAFE_INTEGER)) return;
+  if (!mayEnlargeHeap() || hasHeapFor(Number.MAX_SAFE_INTEGER)) return;
   let statedBytes: number | undefined;
   try {
     const text = await statedLimit();
@@ -39,11 +42,11 @@ async function sizeHeap(): Promise<void> {
     // The member reports what is wrong with its configuration.
     return;
   }
-  const wantedBytes = heapWantedFor(readMemory(statedBytes).bytes);
-  if (wantedBytes <= heapLimitBytes()) return;
+  const { bytes } = readMemory(statedBytes);
+  if (hasHeapFor(bytes)) return;
   // A signal that has been caught would be lost, so its handler runs first.
   await setImmediate();
-  enlargeHeap(wantedBytes);
+  enlargeHeap(heapWantedFor(bytes));
 }
 
 /** Resolves unless the process starts again. */
