@@ -9,7 +9,11 @@ export const SEGMENT_BYTES_FIRST = 4 * 1024 * 1024;
 /** Each new segment is this many times the last one, up to the maximum: small stores stay small on disk. */
 export const SEGMENT_GROWTH = 2;
 
-/** Bytes written at once while the next segment is prepared: about as long as one batch under load. */
+/**
+ * The least and the most bytes that are written at once while a segment is prepared. Linux caches what one write brings as
+ * one unit, and charges the process for all of it whenever a frame touches it. So a log with small frames gets small slices.
+ */
+export const PREPARE_SLICE_BYTES_MIN = 16 * 1024;
 export const PREPARE_SLICE_BYTES = 256 * 1024;
 
 /**

@@ -10,6 +10,8 @@ import { assert } from '../../../base/stdx/index.ts';
 import {
   PREPARE_BEHIND_BYTES,
   PREPARE_FROM_FRACTION,
+  PREPARE_SLICE_BYTES,
+  PREPARE_SLICE_BYTES_MIN,
   PREPARE_SYNC_BYTES,
   PREPARE_UNTIL_FRACTION,
 } from './limits.ts';
@@ -153,7 +155,12 @@ export class SegmentPool {
    */
   #fillMore({ file, bytes, filler, prepared }: Preparation): Promise<number> {
     const isBehind = this.#targetBytes - prepared > PREPARE_BEHIND_BYTES;
-    if (!isBehind) return fillSlice(file, prepared, bytes, filler);
+    if (!isBehind) {
+      // The target moves with each batch, so the slices are in proportion to the frames.
+      const wanted = Math.ceil(this.#targetBytes / PREPARE_SLICE_BYTES_MIN) * PREPARE_SLICE_BYTES_MIN;
+      const boundary = prepared - (prepared % PREPARE_SLICE_BYTES) + PREPARE_SLICE_BYTES;
+      return fillSlice(file, prepared, Math.min(bytes, wanted, boundary), filler);
+    }
     const nextSync = prepared - (prepared % PREPARE_SYNC_BYTES) + PREPARE_BEHIND_BYTES;
     return fillAtOnce(file, prepared, Math.min(nextSync, bytes), filler);
   }
