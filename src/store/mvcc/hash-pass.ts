@@ -1,13 +1,21 @@
 import { RunningCrc32c } from '../../base/stdx/index.ts';
+import { OUTLINED_BYTES_MAX } from './backend.ts';
 import {
   HASHED_AT_ONCE_BYTES,
   HASHED_BYTES_PER_DELETE,
   HASHED_PER_DELETE,
+  SCAN_SKIPPED_BYTES_MAX,
   SCANS_PER_DELETE,
 } from './limits.ts';
 import { keyFieldBytes } from './records/key-value.ts';
 import { LogRecord } from './records/log-record.ts';
-import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.ts';
+import {
+  mainOfRevisionKey,
+  putRevisionKey,
+  REVISION_KEY_BYTES,
+  subOfRevisionKey,
+  TOMBSTONE_KEY_BYTES,
+} from './records/revision-key.ts';
 import type { StoreState } from './state.ts';
 
 /** The table's name, which is the first input to every hash. */
@@ -34,6 +42,10 @@ export class HashPass {
   /** Keys up to this id are not live at the hashed revision. Infinity once the search is over. */
   #searchedId = Number.POSITIVE_INFINITY;
   #seq = 0;
+  #isOver = false;
+  /** What the current step may still process. */
+  #recordsLeft = 0;
+  #bytesLeft = 0;
   readonly #crc = new RunningCrc32c();
   /** The work so far, in deletions. */
   work = 0;
@@ -76,33 +88,77 @@ export class HashPass {
 
   /** Processes at most `recordsMax` records, or fewer if they are large. Returns true when the hash is complete. */
   step(recordsMax: number): boolean {
-    const { log } = this.#state;
     if (!this.#search(recordsMax * SCANS_PER_DELETE)) return false;
-    let bytes = 0;
-    for (let i = 0; i < recordsMax && bytes < HASHED_AT_ONCE_BYTES; i++) {
+    this.#recordsLeft = recordsMax;
+    this.#bytesLeft = HASHED_AT_ONCE_BYTES;
+    while (this.#seekWanted()) {
+      const seq = this.#seq;
+      if (this.#isStored() && this.#state.log.kvLength < OUTLINED_BYTES_MAX) this.#addByScan();
+      // A lookup also reports a record that the scan has not found.
+      if (this.#seq === seq) this.#add();
+    }
+    return this.#isOver;
+  }
+
+  /** Makes the next record that counts the log's current entry. Returns false at the end of the step or of the pass. */
+  #seekWanted(): boolean {
+    const { log } = this.#state;
+    for (; this.#recordsLeft > 0 && this.#bytesLeft > 0; this.#advance(0)) {
       const seq = log.seekFrom(this.#seq);
-      if (seq >= log.end || log.main > this.revision) return true;
-      if (log.main > this.compactRevision || this.#state.seqAt(log.id, this.#liveAt) === seq) {
-        log.seek(seq);
-        const { kvLength } = log;
-        this.#add(seq);
-        bytes += kvLength;
-        this.work += kvLength / HASHED_BYTES_PER_DELETE;
-      }
-      // Only now, because the read may be interrupted.
-      this.#seq = seq + 1;
-      this.work += 1 / HASHED_PER_DELETE;
+      this.#isOver = seq >= log.end || log.main > this.revision;
+      if (this.#isOver) return false;
+      this.#seq = seq;
+      if (log.main > this.compactRevision) return true;
+      if (this.#state.seqAt(log.id, this.#liveAt) === seq) return log.seek(seq);
     }
     return false;
   }
 
+  /** Called only after a record is hashed, because its read may be interrupted. */
+  #advance(bytes: number): void {
+    this.#seq++;
+    this.#recordsLeft--;
+    this.#bytesLeft -= bytes;
+    this.work += 1 / HASHED_PER_DELETE + bytes / HASHED_BYTES_PER_DELETE;
+  }
+
+  /** Adds records from the log's current entry on by a scan, which costs half as much as looking each one up. */
+  #addByScan(): void {
+    const { log, backend } = this.#state;
+    const from = new Uint8Array(REVISION_KEY_BYTES);
+    putRevisionKey(from, 0, log.main, log.sub, false);
+    let skippedBytes = 0;
+    backend.scan('key', from, undefined, (key, value) => {
+      const order = mainOfRevisionKey(key) - log.main || subOfRevisionKey(key) - log.sub;
+      if (order < 0) return (skippedBytes += key.length + value.length) < SCAN_SKIPPED_BYTES_MAX;
+      if (order > 0 || key.length !== REVISION_KEY_BYTES || value.length !== log.kvLength) return false;
+      skippedBytes = 0;
+      this.#crc.add(key);
+      this.#crc.add(value);
+      this.#advance(value.length);
+      while (this.#seekWanted()) {
+        if (this.#isStored()) return true;
+        this.#add();
+      }
+      return false;
+    });
+  }
+
+  /** True if only the backend has the bytes of the log's current entry. */
+  #isStored(): boolean {
+    const { log, ring } = this.#state;
+    return !log.isDelete && !ring.has(log.slab);
+  }
+
   /** Adds the log's current entry. */
-  #add(seq: number): void {
+  #add(): void {
     const log = this.#state.log;
+    const { kvLength } = log;
     const keyEnd = putRevisionKey(this.#key, 0, log.main, log.sub, log.isDelete);
-    const record = this.#record.load(seq);
+    const record = this.#record.load(this.#seq);
     const end = record.isDelete ? record.start + keyFieldBytes(record.keyEnd - record.keyStart) : record.end;
     this.#crc.add(this.#key, 0, keyEnd);
     this.#crc.add(record.buf, record.start, end);
+    this.#advance(kvLength);
   }
 }

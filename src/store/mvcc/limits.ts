@@ -124,6 +124,9 @@ export const COMPACTION_HASHES_MAX = 10;
  */
 export const HASHED_AT_ONCE_BYTES = 128 * 1024;
 
+/** A hash's scan passes over so many bytes that it does not need. Beyond that, a new scan is cheaper. */
+export const SCAN_SKIPPED_BYTES_MAX = 16 * 1024;
+
 /** A larger store is compacted without a hash, because reading all of it would delay the removal by minutes. */
 export const HASHED_BYTES_MAX = 8 * 1024 ** 3;
 
