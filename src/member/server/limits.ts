@@ -88,6 +88,8 @@ export const DEFRAGMENTATION_BYTES_MAX = 16 * 1024 * 1024;
 
 /** The most bytes of applied entries kept in memory, regardless of `snapshot-count`. An entry may be 1.5 MiB. */
 export const LOG_BYTES_MAX = 16 * 1024 * 1024;
+/** The share of that which is kept of entries that every member has. They serve a member that has lost the end of its log. */
+export const REPLICATED_LOG_SHARE = 1 / 8;
 /** A member without peers drops them so soon that V8's minor collections free them. */
 export const SOLE_LOG_BYTES_MAX = 2 * 1024 * 1024;
 

@@ -161,6 +161,10 @@ export class MemberWiring {
       isReceivingSnapshot: () => this.snapshots.isReceiving,
       isDiskStalled: () => this.stalls.isStalled,
       followers: () => this.snapshots.followers(),
+      announceReplicated: (to, index) => {
+        const { id: from, term } = parts.node;
+        parts.network?.failover?.notify({ kind: 'log-replicated', from, to, term, index });
+      },
       onDurable: (index) => {
         this.snapshots.noteDurable(index);
         this.storageChecks.noteCommitted();

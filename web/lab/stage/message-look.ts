@@ -25,6 +25,7 @@ const SHAPES: Readonly<Record<MessageView['kind'], MessageShape>> = {
   'cpu-request': 'request',
   'lock-abandoned': 'request',
   'write-dropped': 'request',
+  'log-replicated': 'request',
   'cpu-response': 'request',
   health: 'request',
   handover: 'request',

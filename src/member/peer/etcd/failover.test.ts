@@ -16,6 +16,7 @@ const MESSAGES: Message[] = [
 const NOTICES: PeerNotice[] = [
   { kind: 'leader-lost', ...ENVELOPE, term: 7, lastIndex: 2 ** 40, lastTerm: 6 },
   { kind: 'cpu-request', ...ENVELOPE, term: 7 },
+  { kind: 'log-replicated', ...ENVELOPE, term: 7, index: 2 ** 40 },
   { kind: 'cpu-response', ...ENVELOPE, term: 7, percent: 0 },
   { kind: 'cpu-response', ...ENVELOPE, term: 7, percent: 97 },
   { kind: 'health', ...ENVELOPE, term: 7, health: 'healthy', writeMs: 0, connectedVoters: 0, attempts: 0 },

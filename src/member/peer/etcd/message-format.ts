@@ -27,6 +27,7 @@ export const NOTICE_TYPES = {
   handover: 104,
   'lock-abandoned': 105,
   'write-dropped': 106,
+  'log-replicated': 107,
 } as const;
 
 /** Timestamps and deadlines travel in whole microseconds. */

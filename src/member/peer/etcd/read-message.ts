@@ -164,6 +164,7 @@ function noticeOf(fields: Fields): PeerNotice | undefined {
     return { kind: 'lock-abandoned', from, to, term, key: fields.context, createRevision: index };
   if (type === NOTICE_TYPES['write-dropped'])
     return { kind: 'write-dropped', from, to, term, requestId: index };
+  if (type === NOTICE_TYPES['log-replicated']) return { kind: 'log-replicated', from, to, term, index };
   const [health, reason] = [HEALTH_STATES[index], HANDOVER_REASONS[index]];
   if (type === NOTICE_TYPES.health && health !== undefined)
     return {

@@ -214,6 +214,7 @@ export function writeNotice(pieces: PieceWriter, notice: PeerNotice): void {
     writeLogPosition(0, notice.createRevision);
     head.bytesField(12, notice.key);
   } else if (notice.kind === 'write-dropped') writeLogPosition(0, notice.requestId);
+  else if (notice.kind === 'log-replicated') writeLogPosition(0, notice.index);
   pieces.makeRoom(LENGTH_BYTES + head.len);
   writeLength(pieces.out, head.len);
   pieces.out.raw(head.buf, 0, head.len);

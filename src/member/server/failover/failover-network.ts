@@ -56,6 +56,12 @@ export interface WriteDroppedNotice extends NoticeEnvelope {
   readonly requestId: number;
 }
 
+/** The leader knows that every member has the log up to this index. */
+export interface LogReplicatedNotice extends NoticeEnvelope {
+  readonly kind: 'log-replicated';
+  readonly index: number;
+}
+
 /**
  * A message that is not part of Raft. It may be lost or late without harm to safety. A reader skips kinds that it does
  * not know.
@@ -67,7 +73,8 @@ export type PeerNotice =
   | HealthNotice
   | HandoverNotice
   | LockAbandonedNotice
-  | WriteDroppedNotice;
+  | WriteDroppedNotice
+  | LogReplicatedNotice;
 
 /**
  * How proposals can reach a leader. A `bound` one is appended in its term or never. An `unbound` one may be relayed to any

@@ -16,6 +16,7 @@ export type FailoverParts = EarlyElectionParts &
   Pick<MemberParts, 'processor' | 'machine'> & {
     readonly handovers: Handovers;
     readonly locks: AbandonedLocks;
+    readonly maintenance: { noteReplicated(index: number): void };
     readonly abandoned: AbandonedRequests;
     readonly reads: Pick<ReadBarrier, 'awaitsEntries' | 'askAgain'>;
   };
@@ -78,6 +79,7 @@ export class Failover implements FailoverReceiver {
       else if (notice.kind === 'lock-abandoned') this.#parts.locks.accept(notice.key, notice.createRevision);
       else if (notice.kind === 'write-dropped')
         proposals.failLate(notice.requestId, notice.term !== node.term, abandoned, clock.now());
+      else if (notice.kind === 'log-replicated') this.#parts.maintenance.noteReplicated(notice.index);
       else this.#parts.handovers.noteHandover(notice);
     });
   }

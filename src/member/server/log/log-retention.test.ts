@@ -22,7 +22,13 @@ import { LogRetention } from './log-retention.ts';
 const ALONE: ConfState = { ...EMPTY_CONF_STATE, voters: [1n] };
 const THREE: ConfState = { ...EMPTY_CONF_STATE, voters: [1n, 2n, 3n] };
 
-const UNUSED = { followers: () => [], onCut() {}, stateBytes: () => 0, plan: () => UNLIMITED_PLAN };
+const UNUSED = {
+  followers: () => [],
+  announceReplicated() {},
+  onCut() {},
+  stateBytes: () => 0,
+  plan: () => UNLIMITED_PLAN,
+};
 
 function entries(from: number, to: number, bytes = 10): Entry[] {
   return Array.from({ length: to - from + 1 }, (_, i) => ({
@@ -48,18 +54,21 @@ function setUp(last: number, logBytes = Number.POSITIVE_INFINITY) {
     },
   };
   const options = { snapshotCount: 100, snapshotCatchupEntries: 30 };
-  const followers = { have: Number.POSITIVE_INFINITY, stateBytes: 0 };
+  const followers = { have: undefined as number | undefined, stateBytes: 0 };
+  const announced = new Map<bigint, number>();
   const others: { id: bigint; has: number; isReachable: boolean }[] = [];
   const clock = new ManualClock();
   const retention = new LogRetention(options, {
     ...{ ...UNUSED, log, wal, clock },
-    followers: () => [{ id: 2n, has: followers.have, isReachable: true }, ...others],
+    followers: () =>
+      followers.have === undefined ? others : [{ id: 2n, has: followers.have, isReachable: true }, ...others],
+    announceReplicated: (to, index) => announced.set(to, index),
     stateBytes: () => followers.stateBytes,
     plan: () => ({ logBytes, followerLogBytes: 4 * logBytes }),
   });
   const durable = (index: number, confState = ALONE): void =>
     retention.noteDurable({ index, term: 1, confState });
-  return { log, calls, done, retention, durable, followers, others, options, clock };
+  return { log, calls, done, retention, durable, followers, others, options, clock, announced };
 }
 
 /** A leader whose follower has left at index 3. It keeps 10 entries as a rule, and 40 for a follower. */
@@ -80,6 +89,28 @@ function withAbsent(snapshotCatchupEntries = 5000, entryBytes = 100_000) {
   };
   return { ...leader, away, writeTo };
 }
+
+test('a leader keeps an eighth of what every member has, and tells the followers how far that is', () => {
+  const { away, followers, writeTo, announced } = withAbsent(5000, 100_000);
+  followers.have = 500;
+  assert.equal(writeTo(9), 4);
+  assert.deepEqual(Object.fromEntries(announced), { 2: 3, 3: 3 });
+  Object.assign(away, { has: 20, isReachable: true });
+  assert.equal(writeTo(20), 20);
+  assert.deepEqual(Object.fromEntries(announced), { 2: 20, 3: 20 });
+});
+
+test('a follower keeps the usual amount of what some member lacks', () => {
+  const { others, retention, writeTo, announced } = withAbsent(5000, 100_000);
+  others.length = 0;
+  assert.equal(writeTo(20), 11);
+  retention.noteReplicated(15);
+  assert.equal(writeTo(21), 16);
+  assert.equal(writeTo(30), 21);
+  retention.noteReplicated(31);
+  assert.equal(writeTo(31), 31);
+  assert.equal(announced.size, 0);
+});
 
 test('a marker goes out every snapshot-count entries, and segments go after it', () => {
   const { calls, done, durable } = setUp(500);

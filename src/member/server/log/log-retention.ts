@@ -14,6 +14,7 @@ import {
   FOLLOWER_LOG_CHECK_MS,
   FOLLOWER_LOG_SHARE_MAX,
   LOG_BYTES_MAX,
+  REPLICATED_LOG_SHARE,
   SOLE_LOG_BYTES_MAX,
 } from '../limits.ts';
 import { Absences, type FollowerPosition } from './absences.ts';
@@ -32,6 +33,8 @@ export interface RetentionParts {
   readonly clock: Clock;
   /** Returns none unless this member leads. */
   followers(): readonly FollowerPosition[];
+  /** Tells a follower that every member has the log up to this index. */
+  announceReplicated(to: bigint, index: number): void;
   /** Reports that a restart needs no entry up to `index` and that memory holds none up to `compactIndex`. */
   onCut(index: number, compactIndex: number): void;
   /** Returns the size of a snapshot. */
@@ -66,6 +69,10 @@ export class LogRetention {
   #milestones: { readonly index: number; readonly totalBytes: number }[];
   /** The total when the latest milestone was created. That milestone keeps advancing until the next one is due. */
   #lastMileBytes = 0;
+  /** Every member has the log up to this index, as far as the leader has said. */
+  #replicatedIndex = 0;
+  /** The total when this member last looked whether it can release replicated entries. */
+  #releasedAtBytes = 0;
 
   constructor(options: RetentionOptions, parts: RetentionParts) {
     const { log } = parts;
@@ -112,8 +119,28 @@ export class LogRetention {
     const isDue = index - this.#markedIndex >= this.#options.snapshotCount || large || this.#isMarkerLost;
     if (isDue) this.#mark(marker);
     this.#durable = marker;
+    this.#releaseReplicated(index);
     const isForFollowers = this.#trim(marker, isDue);
     this.#isCopying = !isAlone(marker) && !isForFollowers;
+  }
+
+  /** The leader has said that every member has the log up to this index. */
+  noteReplicated(index: number): void {
+    this.#replicatedIndex = index;
+  }
+
+  /** Releases most of the entries that no member lacks. An absent or slow member holds that index back, on all members. */
+  #releaseReplicated(durableIndex: number): void {
+    const bytesMax = this.#bytesMax * REPLICATED_LOG_SHARE;
+    if (this.#totalBytes - this.#releasedAtBytes < bytesMax / 4) return;
+    this.#releasedAtBytes = this.#totalBytes;
+    const followers = this.#parts.followers();
+    // A leader's own disk may be the one that lags.
+    const stableIndex = this.#log.lastIndex();
+    if (followers.length > 0)
+      this.#replicatedIndex = Math.min(stableIndex, ...followers.map(({ has }) => has));
+    for (const { id } of followers) this.#parts.announceReplicated(id, this.#replicatedIndex);
+    this.#cut(Math.min(durableIndex, stableIndex, this.#replicatedIndex, this.#firstCutWithin(bytesMax)));
   }
 
   /** Returns true if more than the usual is kept for a follower. */

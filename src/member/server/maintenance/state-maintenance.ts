@@ -42,6 +42,8 @@ export interface MaintenanceParts extends MaintenanceLogParts {
 export interface MaintenanceOwner {
   /** Returns none unless this member leads. */
   followers(): readonly FollowerPosition[];
+  /** Tells a follower that every member has the log up to this index. */
+  announceReplicated(to: bigint, index: number): void;
   /** The backend is durable up to this index. */
   onDurable(index: number): void;
   isReceivingSnapshot(): boolean;
@@ -89,6 +91,7 @@ export class StateMaintenance {
       wal: timedMarkers(wal, clock, counters),
       clock,
       followers: () => owner.followers(),
+      announceReplicated: (to, index) => owner.announceReplicated(to, index),
       onCut: (index, compactIndex) => maintenanceLog.logCut(index, compactIndex),
       stateBytes: () => machine.store.sizeBytes,
       plan: () => parts.memory.plan,
@@ -167,6 +170,11 @@ export class StateMaintenance {
     if (changedAt < log.firstIndex()) return;
     if (owner.followers().every(({ has, isReachable }) => !isReachable || has >= changedAt))
       log.compact(changedAt);
+  }
+
+  /** See {@link LogRetention.noteReplicated}. */
+  noteReplicated(index: number): void {
+    this.#retention.noteReplicated(index);
   }
 
   /** Returns whether proposals should wait, because the writes have outrun the backend, a defragmentation or a compaction. */

@@ -55,6 +55,7 @@ function valuesOf(message: PeerMessage, directory: Directory): Readonly<Record<s
     case 'cpu-request':
     case 'lock-abandoned':
     case 'write-dropped':
+    case 'log-replicated':
       return {};
     case 'cpu-response':
       return { percent: message.percent };

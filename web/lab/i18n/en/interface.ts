@@ -212,6 +212,7 @@ export const interfaceTexts = {
   'message.handover': 'Handover notice',
   'message.lock-abandoned': 'Abandoned lock',
   'message.write-dropped': 'Dropped write',
+  'message.log-replicated': 'Log replicated',
   'message.cpu-request': 'CPU request',
   'message.cpu-response': 'CPU response',
   'message.propose': 'Forwarded proposal',
@@ -256,6 +257,7 @@ export const interfaceTexts = {
     'The members have different priorities, so each follower tells the leader whether it could lead.',
   'explain.handover': 'The leader tells the others to whom it transfers the leadership, and why.',
   'explain.lock-abandoned': 'A follower asks the leader to free a lock whose caller has given up.',
+  'explain.log-replicated': 'The leader tells a follower how much of the log every member has.',
   'explain.write-dropped': 'The leader tells a follower that a write has reached it after its deadline.',
   'explain.cpu-request': 'The leader is short of CPU time, and asks how much this follower can get.',
   'explain.cpu-response':
