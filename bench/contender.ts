@@ -22,6 +22,8 @@ async function tlsFlags(authority: TestAuthority): Promise<string[]> {
 export interface LaunchOptions {
   /** With it, clients and peers use TLS, and peers also present certificates. */
   readonly authority?: TestAuthority | undefined;
+  /** With it, the members demand a certificate of their clients. */
+  readonly clientCertificate?: { readonly cert: string; readonly key: string };
   readonly env?: Readonly<Record<string, string>>;
   /** For each member, the command that runs it. */
   readonly launchers?: readonly (readonly string[])[];
@@ -49,10 +51,11 @@ export class Contender {
     program: string,
     memberCount: number,
     given: readonly string[] = [],
-    { authority, env = {}, launchers = [] }: LaunchOptions = {},
+    { authority, clientCertificate, env = {}, launchers = [] }: LaunchOptions = {},
   ): Promise<Contender> {
     const flags = [...given, ...(authority === undefined ? [] : await tlsFlags(authority))];
-    const secure = authority && { tls: { peers: true, clients: { ca: authority.ca } } };
+    if (authority && clientCertificate) flags.push('--client-cert-auth', `--trusted-ca-file=${authority.ca}`);
+    const secure = authority && { tls: { peers: true, clients: { ca: authority.ca, ...clientCertificate } } };
     const cluster = await ClusterProcess.prepare(label === 'etcd' ? 'etcd' : 'quoin', {
       ...secure,
       size: memberCount,

@@ -84,14 +84,14 @@ export function addFigures(samples: Samples, load: string, side: number, figures
 }
 
 /** Prints the medians, and writes all samples to `json` if it is given. */
-export function report(samples: Samples, json: string | undefined): void {
+export function report(samples: Samples, json: string | undefined, names = ['etcd', 'quoin']): void {
   const lines = [...samples].map(([name, [etcd, quoin]]) => [
     name,
     figure(median(etcd)),
     figure(median(quoin)),
     median(etcd) === 0 ? '-' : formatRatio(pairedRatio(etcd, quoin)),
   ]);
-  console.log(formatColumns([['', 'etcd', 'quoin', 'ratio (min-max)'], ...lines]));
+  console.log(formatColumns([['', ...names, 'ratio (min-max)'], ...lines]));
   if (json !== undefined)
     writeFileSync(json, `${JSON.stringify(Object.fromEntries(samples), undefined, 2)}\n`);
 }

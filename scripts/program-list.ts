@@ -21,6 +21,7 @@ export const BENCHMARKS: Record<string, Program> = {
   failover: ['bench/failover', 'What clients notice when a member fails. Needs etcd.'],
   footprint: ['bench/footprint', 'The memory of a member, watcher, lease and connection. Needs etcd.'],
   growth: ['bench/growth', 'Puts, restarts, a compaction and a join of a large store. Needs 60 GB of disk.'],
+  kubernetes: ['bench/kubernetes', 'CPU time and memory under a real kube-apiserver. Needs etcd and that program.'],
   guard: ['bench/guard', 'Fails on a large regression of the CPU time of requests. Needs h2load.'],
   heavy: ['bench/heavy', 'The CPU time of large gets and of a wide watch. Needs etcd.'],
   keys: ['bench/many-keys', 'Puts, gets and ranges among a million keys. Needs etcd.'],

@@ -1,4 +1,5 @@
 /** The benchmarks that make up the summary, and the rows that each contributes. */
+import { findInPath } from '../../tests/support/harness/index.ts';
 import { cloudObstacle } from '../cloud/obstacle.ts';
 import type { Setting } from '../cloud/runs.ts';
 import { CLOUD, FAILOVER, GROWTH, type Output, PAIRED, STEADY, SWEEP, VERSUS } from './outputs.ts';
@@ -64,6 +65,18 @@ function distance(roundTripMs: number): Part {
 }
 
 export const PARTS: readonly Part[] = [
+  {
+    name: 'kubernetes',
+    program: 'kubernetes',
+    flags: [ROUNDS],
+    output: PAIRED,
+    rows: [
+      ['A real kube-apiserver, three members', 'CPU time per request, µs', 'steady: CPU µs per request'],
+      ['A real kube-apiserver, three members', MEMORY[0], 'all: peak anonymous MiB'],
+    ],
+    obstacle: () =>
+      findInPath('kube-apiserver') === undefined ? 'kube-apiserver is not in the PATH' : undefined,
+  },
   steady('busy', 'Busy', [['Writes per second', 'writesPerSecond'], CPU, MEMORY]),
   steady('ordinary', 'Ordinary, three members', [CPU, P99, BETWEEN, MEMORY]),
   steady('large-and-quiet', 'Large and quiet', [CPU, MEMORY], '--together'),

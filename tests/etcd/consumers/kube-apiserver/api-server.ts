@@ -117,7 +117,9 @@ export class ApiServer {
   }
 
   async #open(method: string, path: string, body?: object, signal?: AbortSignal): Promise<IncomingMessage> {
-    const headers = { 'content-type': 'application/json' };
+    const headers = {
+      'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
+    };
     const options = {
       host: '127.0.0.1',
       port: this.#port,
