@@ -200,22 +200,22 @@ test('the next segment is ready before it is needed, also when one append follow
   const disk = new MemoryDisk();
   const wal = await createWal(disk, {
     checksum: CRC32C,
-    segmentBytesFirst: 64 * 1024,
-    segmentBytesMax: 64 * 1024,
+    segmentBytesFirst: 256 * 1024,
+    segmentBytesMax: 256 * 1024,
   });
   const ready: boolean[] = [];
   await new Promise<void>((resolve) => {
     const next = (error?: Error): void => {
       assert.equal(error, undefined);
       ready.push(disk.paths().some((path) => path.endsWith('0002.wal')));
-      if (ready.length === 60) resolve();
+      if (ready.length === 240) resolve();
       else wal.append(undefined, [entry(ready.length, 1, 1000)], next);
     };
     next();
   });
-  // A frame has about 1040 bytes: the segment holds 63.
-  assert.equal(ready.indexOf(true) > 5, true, 'not before a part of the first segment is used');
-  assert.equal(ready[54], true, 'but before it is full');
+  // A frame has about 1040 bytes: the segment holds 252.
+  assert.equal(ready.indexOf(true) > 126, true, 'not before a part of the first segment is used');
+  assert.equal(ready[235], true, 'but before it is full');
 });
 
 test('an append that overtakes the preparation of a segment waits for few event-loop iterations', async () => {
