@@ -33,7 +33,7 @@ export class ReplacementMonitor {
   #record: Replacement | undefined;
   #looking: Promise<void> | undefined;
   #looked = { at: Number.NEGATIVE_INFINITY, wasLed: false, hasFailed: false };
-  #publishing: 'later' | 'due' | 'failed' | 'done' = 'later';
+  #publishing: 'later' | 'begun' | 'failed' | 'done' = 'later';
 
   constructor(parts: ReplacementMonitorParts) {
     this.#parts = parts;
@@ -44,8 +44,10 @@ export class ReplacementMonitor {
     return this.#freeToUpload.promise;
   }
 
+  /** The record goes out at once, because an old cluster that starts before it is there goes on serving. */
   noteServing(): void {
-    this.#publishing = 'due';
+    this.#publishing = 'begun';
+    void this.#publish();
   }
 
   async run(): Promise<void> {
@@ -68,7 +70,7 @@ export class ReplacementMonitor {
   #isLookDue(): boolean {
     const { member, continuity, records, clock } = this.#parts;
     const { at, wasLed, hasFailed } = this.#looked;
-    if (this.#publishing === 'due' || (!continuity.isUnbroken && member.hasLeader && !wasLed)) return true;
+    if (!continuity.isUnbroken && member.hasLeader && !wasLed) return true;
     const isSettled =
       continuity.isUnbroken && this.#record === undefined && !hasFailed && this.#publishing !== 'failed';
     return clock.now() - at >= (isSettled ? records.intervalMs : retryMsOf(records));
@@ -83,7 +85,7 @@ export class ReplacementMonitor {
     // An answer from before the election says nothing about a restore that has happened since.
     if (found !== undefined && this.#record === undefined && wasLed) continuity.confirm(began);
     if (this.#record === undefined) this.#freeToUpload.resolve();
-    if (this.#publishing === 'due' || this.#publishing === 'failed') await this.#publish();
+    if (this.#publishing === 'failed') await this.#publish();
     this.#looked = { at: clock.now(), wasLed, hasFailed: found === undefined };
   }
 
@@ -92,7 +94,7 @@ export class ReplacementMonitor {
       await this.#parts.records.publish();
       this.#publishing = 'done';
     } catch (error) {
-      if (this.#publishing === 'due') {
+      if (this.#publishing === 'begun') {
         this.#parts.sink.log('warn', 'failed to record which cluster this one replaces; retrying', {
           error: (error as Error).message,
         });
