@@ -60,9 +60,6 @@ export const PROBE_MS = 4000;
 /** How long a commit notification may wait for an append that carries the same index. */
 export const COMMIT_NOTIFICATION_DELAY_MS = 1;
 
-/** A follower that accepts this many appends between two keepalives, which is 100 writes per second, omits repeated responses. */
-export const BUSY_ACCEPTED_APPENDS = 333;
-
 /** After a follower has forwarded a client request, more are expected for this long. */
 export const ASKING_MS = 1000;
 
