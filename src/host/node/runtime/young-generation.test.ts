@@ -34,6 +34,13 @@ test('the young generation grows to its bound and hardly further', () => {
   assert.ok(half >= 4 * MIB && half <= 8 * MIB, `with a bound of 4 MiB it is ${half} bytes`);
 });
 
+test('it stays small while collections are rare', () => {
+  const slowly = `const { setImmediate: next } = globalThis;
+    let turns = 0;
+    globalThis.setImmediate = (resolve) => (++turns % 20 === 0 ? setTimeout(resolve, 40) : next(resolve));`;
+  assert.ok(largestHalf(`${slowly} boundYoungGeneration(() => ${16 * MIB});`) <= 8 * MIB);
+});
+
 test('a size that was chosen on the command line is kept', () => {
   assert.ok(largestHalf(`boundYoungGeneration(() => ${MIB});`, ['--max-semi-space-size=8']) >= 8 * MIB);
 });

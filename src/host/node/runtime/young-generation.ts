@@ -4,12 +4,15 @@
  *
  * A process cannot give itself the option `--max-semi-space-size`, but may say by which factor a half grows the next time.
  */
-import { PerformanceObserver } from 'node:perf_hooks';
+import { type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { nodeOptions } from './node-options.ts';
 
 const GROW = '--semi-space-growth-factor=2';
 const STAY = '--semi-space-growth-factor=1';
+
+/** Fewer collections than this in a second cost next to nothing, so a larger young generation would only take memory. */
+const FREQUENT_COUNT = 20;
 
 /** The size of one of the two halves. The size of the whole would mislead: V8 gives the empty half back at times. */
 export function youngHalfBytes(): number {
@@ -20,21 +23,26 @@ export function youngHalfBytes(): number {
 }
 
 /**
- * Lets each half grow to `bytes`, and further only within one event-loop iteration. A size given at startup
+ * Lets each half grow to `bytes` while collections are frequent, and further only within one event-loop iteration. A size given at startup
  * is left alone.
  */
 export function boundYoungGeneration(bytes: () => number): void {
   setFlagsFromString(GROW);
   if (/semi[-_]space/.test(nodeOptions())) return;
   let mayGrow = true;
+  let halfBytes = 0;
+  /** When the latest collections at that size began. */
+  let times: number[] = [];
   // V8 also shrinks it when little happens, so that it may have to grow again.
-  const look = (): void => {
-    const shouldGrow = youngHalfBytes() < bytes();
+  const look = (collections: readonly PerformanceEntry[]): void => {
+    if (youngHalfBytes() !== halfBytes) [times, halfBytes] = [[], youngHalfBytes()];
+    times = [...times, ...collections.map(({ startTime }) => startTime)].slice(-FREQUENT_COUNT);
+    const areFrequent = times.length === FREQUENT_COUNT && times.at(-1)! - times[0]! < 1000;
+    const shouldGrow = areFrequent && halfBytes < bytes();
     if (shouldGrow === mayGrow) return;
     mayGrow = shouldGrow;
     setFlagsFromString(shouldGrow ? GROW : STAY);
   };
-  const collections = new PerformanceObserver(look);
-  collections.observe({ entryTypes: ['gc'] });
-  look();
+  new PerformanceObserver((list) => look(list.getEntries())).observe({ entryTypes: ['gc'] });
+  look([]);
 }
