@@ -62,6 +62,8 @@ export interface BackendDisk {
   now(): number;
   /** Interrupts an attempt as a `get` would, at less cost. The value has at least `valueBytesMin` bytes. */
   touch(table: Table, key: Uint8Array, valueBytesMin: number): void;
+  /** True if a commit can delete this record of the table `key` without reading anything. */
+  deletesUnread?(key: Uint8Array): boolean;
   /** How long loads have been in progress without one ending, or 0 if there is none. */
   loadingMs(): number;
   /**

@@ -85,7 +85,8 @@ function loaderOf({ backend: { disk } }: StoreState, changes: readonly Change[])
       const loads = new Loads();
       let at = from;
       for (; at < changes.length && !loads.isFull; at++) {
-        const [table, key, , bytes = 0] = changes[at]!;
+        const [table, key, value, bytes = 0] = changes[at]!;
+        if (table === 'key' && value === undefined && disk.deletesUnread?.(key) === true) continue;
         if (bytes <= OUTLINED_BYTES_MAX) loads.add(() => disk.touch(table, key, bytes));
       }
       if (loads.loading !== undefined) return loads.loading;

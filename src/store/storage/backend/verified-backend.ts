@@ -44,7 +44,7 @@ export class VerifiedBackend implements ReplaceableBackend {
       if (table === 'key' && valueBytesMin <= PACK_BYTES_MAX) this.get(table, key);
       else this.#content.reporting(() => inner.touch(table, key, valueBytesMin));
     };
-    return { ...inner, touch };
+    return { ...inner, touch, deletesUnread: (key) => this.#content.isUnpacked(key) };
   }
 
   get integrity(): BackendIntegrity | undefined {

@@ -65,6 +65,11 @@ export class VerifiedContent {
     return coverage.isComplete ? 'complete' : coverage === Coverage.NONE ? 'not-begun' : 'begun';
   }
 
+  /** See {@link PackedContent.isUnpacked}. */
+  isUnpacked(key: Uint8Array): boolean {
+    return this.#packed.isUnpacked(key);
+  }
+
   /** Runs `read` on the file below, and tells the member of any damage that it meets. */
   reporting<T>(read: () => T): T {
     try {

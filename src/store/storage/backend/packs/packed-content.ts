@@ -108,12 +108,17 @@ export class PackedContent {
     }
   }
 
+  /** True if the record is known to be in no pack. */
+  isUnpacked(key: Uint8Array): boolean {
+    return isRevisionKey(key) && this.#packer.unpacked.has(mainOfRevisionKey(key));
+  }
+
   /**
    * Returns false if no pack has the record. Finding an unpacked record takes one lookup, and ruling out a pack up to
    * ten.
    */
   #deleteFromPack(key: Uint8Array): boolean {
-    if (this.#packer.unpacked.has(mainOfRevisionKey(key))) return false;
+    if (this.isUnpacked(key)) return false;
     const isAlone = this.#wasAlone && this.#inner.get('key', key) !== undefined;
     this.#wasAlone = isAlone || !this.#editor.delete(key);
     return !this.#wasAlone;
