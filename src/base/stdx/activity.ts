@@ -15,8 +15,18 @@ export function noteActivity(bytes: number): void {
 
 const NOTED_BYTES_MIN = 64 * 1024;
 
+let onLargeBuffer: (bytes: number) => void = () => {};
+
+/** `listener` is called before each large buffer is allocated. */
+export function listenToLargeBuffers(listener: (bytes: number) => void): void {
+  onLargeBuffer = listener;
+}
+
 /** Allocates a buffer that may be large. One request can leave tens of megabytes of garbage, so the guard may collect first. */
 export function allocateBytes(length: number): Uint8Array {
-  if (length >= NOTED_BYTES_MIN) noteActivity(length);
+  if (length >= NOTED_BYTES_MIN) {
+    onLargeBuffer(length);
+    noteActivity(length);
+  }
   return new Uint8Array(length);
 }

@@ -5,7 +5,7 @@
  * Start with `assert.ts`, `bytes.ts`, `byte-reader.ts` and `byte-writer.ts`, which most of the code uses. `piece.ts`
  * explains how a large message is held as a list of pieces, in memory or in a temporary file.
  */
-export { allocateBytes, listenToActivity, noteActivity } from './activity.ts';
+export { allocateBytes, listenToActivity, listenToLargeBuffers, noteActivity } from './activity.ts';
 export { areSameUrls, canonicalAddress, canonicalUrl, includesUrl } from './address.ts';
 export { AssertionError, assert, must, unreachable } from './assert.ts';
 export { attempt, interruptFor, isAttempting, type Loading, whenLoaded } from './attempt.ts';

@@ -16,6 +16,7 @@ import { followPlan } from '../../host/node/runtime/memory-limit.ts';
 import { paceOldGeneration } from '../../host/node/runtime/old-generation.ts';
 import { postponeOptimizer, skipOptimizerFor } from '../../host/node/runtime/optimizer.ts';
 import { returnSpareMemory } from '../../host/node/runtime/spare-memory.ts';
+import { collectYoungBuffers } from '../../host/node/runtime/young-buffers.ts';
 import { boundYoungGeneration } from '../../host/node/runtime/young-generation.ts';
 import { notifyServiceManager } from '../../host/node/service-manager.ts';
 import { openReadableLog } from '../tool/terminal-log.ts';
@@ -59,6 +60,7 @@ function tuneRuntime(config: ServerConfig, server: Server): void {
   const plan = (): MemoryPlan => server.memoryPlan ?? withoutMember();
   boundYoungGeneration(() => plan().youngHalfBytes);
   paceOldGeneration(() => plan().memoryBytes);
+  collectYoungBuffers();
   returnSpareMemory();
   guardMemory(plan);
   skipOptimizerFor(databaseBytes(config));
