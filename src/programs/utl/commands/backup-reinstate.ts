@@ -1,9 +1,8 @@
 /** `backup reinstate`: withdraws the records that a restore has replaced a cluster. */
 import { timeText } from '../../../base/platform/index.ts';
-import { recordKeysOf } from '../../../host/cluster-file/index.ts';
-import { replacementsFor } from '../../../host/embed/backup/replacement-records.ts';
+import { backupKeysOf, recordKeysOf } from '../../../host/cluster-file/index.ts';
 import { withKeys } from '../../../host/node/backup/open-archive.ts';
-import { withdrawReplacement } from '../../../member/backup/index.ts';
+import { replacementsOf, withdrawReplacement } from '../../../member/backup/index.ts';
 import { ARCHIVE_FLAGS, withArchive } from '../../tool/archive-flags.ts';
 import { toolFileOf } from '../../tool/cluster-file-flag.ts';
 import { CommandError } from '../../tool/command-error.ts';
@@ -19,7 +18,7 @@ export const backupReinstate: Command = {
       throw badArguments('backup reinstate takes no arguments, and needs the --cluster-file of an old host');
     await withArchive(call, process.env, async ({ store }) => {
       const archive = withKeys(store, recordKeysOf(file));
-      const records = await replacementsFor(store, file);
+      const records = await replacementsOf(archive, withKeys(store, backupKeysOf(file)), file.token);
       if (records.length === 0) {
         throw new CommandError(
           `${store.url} has no record that this cluster has been replaced. Give the cluster file of a host that reports the record`,
