@@ -2,8 +2,8 @@
  * The Huffman code of HPACK (RFC 7541, section 5.2 and appendix B).
  *
  * The code is canonical: codes of one length are consecutive and ordered by symbol. So the code lengths alone say it
- * all, and codes and decoding table are computed from them. Decoding walks a state machine, four bits a step: a state
- * is an inner node of the code tree, and as the shortest code has five bits a step yields at most one symbol.
+ * all. The usual characters have at most eight bits, and are decoded with one lookup. The tables are small, because
+ * every run of `quoinctl` builds them.
  */
 import { assert } from '../../../base/stdx/index.ts';
 
@@ -22,61 +22,34 @@ const EOS = 256;
 const lengths = new Uint8Array(SYMBOLS);
 const codes = new Uint32Array(SYMBOLS);
 
-/** Transition of state s on nibble n at `s * 16 + n`: bits 0-7 next state, bit 8 a symbol (bits 9-16), bit 17 fail. */
-const transitions = new Uint32Array(256 * 16);
-const EMIT = 1 << 8;
-const FAIL = 1 << 17;
-/** 1 where the input may end: fewer than eight bits since the last symbol, all ones (the padding). */
-const accepting = new Uint8Array(256);
+/** The symbols in the order of their codes. */
+const ordered = new Uint16Array(SYMBOLS);
+/** For each length, the code after its last one, and the position in `ordered` that corresponds to it. */
+const endCodes = new Uint32Array(LONGEST_BITS + 1);
+const endPositions = new Uint16Array(LONGEST_BITS + 1);
+/** The symbol with which eight bits begin, or `LONG`. */
+const LONG = -1;
+const shortSymbols = new Int16Array(256).fill(LONG);
 
 function assignCodes(): void {
   assert(LENGTH_LETTERS.length === SYMBOLS, 'one code length per symbol');
-  for (let s = 0; s < SYMBOLS; s++) lengths[s] = LENGTH_LETTERS.charCodeAt(s) - 97 + SHORTEST_BITS;
+  for (let s = 0; s < SYMBOLS; s++) {
+    lengths[s] = LENGTH_LETTERS.charCodeAt(s) - 97 + SHORTEST_BITS;
+    ordered[s] = (lengths[s]! << 9) | s;
+  }
+  ordered.sort();
   let code = 0;
-  for (let bits = SHORTEST_BITS; bits <= LONGEST_BITS; bits++) {
-    for (let s = 0; s < SYMBOLS; s++) if (lengths[s] === bits) codes[s] = code++;
-    code *= 2;
+  let bits = SHORTEST_BITS;
+  for (let position = 0; position < SYMBOLS; position++) {
+    const symbol = (ordered[position]! &= 511);
+    code <<= lengths[symbol]! - bits;
+    bits = lengths[symbol]!;
+    if (bits <= 8) shortSymbols.fill(symbol, code << (8 - bits), (code + 1) << (8 - bits));
+    codes[symbol] = code++;
+    endCodes[bits] = code;
+    endPositions[bits] = position + 1;
   }
   assert(codes[EOS] === 0x3fffffff, 'the code is complete: EOS is all ones');
-}
-
-/** The code tree as pairs of children: an inner node's number, or `-1 - symbol`. */
-function buildTree(): Int32Array {
-  const children = new Int32Array(256 * 2);
-  let nodes = 1;
-  for (let s = 0; s < SYMBOLS; s++) {
-    let node = 0;
-    for (let bit = lengths[s]! - 1; bit > 0; bit--) {
-      const slot = node * 2 + ((codes[s]! >>> bit) & 1);
-      if (children[slot] === 0) children[slot] = nodes++;
-      node = children[slot]!;
-    }
-    children[node * 2 + (codes[s]! & 1)] = -1 - s;
-  }
-  assert(nodes === 256, 'a full tree of 257 leaves has 256 inner nodes');
-  return children;
-}
-
-function buildTransitions(): void {
-  const children = buildTree();
-  for (let state = 0; state < 256; state++) {
-    for (let nibble = 0; nibble < 16; nibble++) {
-      let node = state;
-      let entry = 0;
-      for (let bit = 3; bit >= 0; bit--) {
-        const child = children[node * 2 + ((nibble >> bit) & 1)]!;
-        if (child === -1 - EOS) entry |= FAIL;
-        else if (child < 0) entry |= EMIT | ((-1 - child) << 9);
-        node = child < 0 ? 0 : child;
-      }
-      transitions[state * 16 + nibble] = entry | node;
-    }
-  }
-  let node = 0;
-  for (let depth = 0; depth < 8; depth++) {
-    accepting[node] = 1;
-    node = children[node * 2 + 1]!;
-  }
 }
 
 assignCodes();
@@ -91,20 +64,29 @@ export function huffmanDecodedMax(length: number): number {
  * inside, padding that is longer than seven bits or not all ones). `dst` must hold {@link huffmanDecodedMax} bytes.
  */
 export function huffmanDecode(src: Uint8Array, start: number, end: number, dst: Uint8Array): number {
-  // The table is built on first use, since a short command may never need it.
-  if (accepting[0] === 0) buildTransitions();
-  let state = 0;
+  const bitCount = 8 * (end - start);
   let at = 0;
-  for (let i = start; i < end; i++) {
-    const b = src[i]!;
-    const high = transitions[state * 16 + (b >> 4)]!;
-    if ((high & EMIT) !== 0) dst[at++] = (high >> 9) & 255;
-    const low = transitions[(high & 255) * 16 + (b & 15)]!;
-    if ((low & EMIT) !== 0) dst[at++] = (low >> 9) & 255;
-    if (((high | low) & FAIL) !== 0) return -1;
-    state = low & 255;
+  for (let bit = 0; bit < bitCount;) {
+    const i = start + (bit >> 3);
+    // The input is continued with ones, as its padding is.
+    const next = (((src[i]! << 8) | (i + 1 < end ? src[i + 1]! : 255)) >> (8 - (bit & 7))) & 255;
+    if (next === 255 && bitCount - bit < 8) break;
+    const short = shortSymbols[next]!;
+    const symbol = short === LONG ? longSymbolAt(src, start, end, bit) : short;
+    bit += lengths[symbol]!;
+    if (symbol === EOS || bit > bitCount) return -1;
+    dst[at++] = symbol;
   }
-  return accepting[state] === 1 ? at : -1;
+  return at;
+}
+
+/** Decodes the symbol that begins `bit` bits after `start`, one bit at a time. The code is complete, so there is one. */
+function longSymbolAt(src: Uint8Array, start: number, end: number, bit: number): number {
+  for (let bits = 1, code = 0; ; bits++, bit++) {
+    const i = start + (bit >> 3);
+    code = (code << 1) | (i < end ? (src[i]! >> (7 - (bit & 7))) & 1 : 1);
+    if (code < endCodes[bits]!) return ordered[endPositions[bits]! - (endCodes[bits]! - code)]!;
+  }
 }
 
 /** Bytes that the Latin-1 string takes in Huffman code. */
