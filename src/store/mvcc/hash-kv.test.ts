@@ -137,3 +137,30 @@ test('large records are hashed in smaller steps', () => {
   while (!run.step(1000)) steps++;
   assert.equal(steps, 4);
 });
+
+test('a step does not read the large records that it leaves out', async () => {
+  const backend = new MapBackend();
+  const store = new Store(backend, { ringBytes: 1 });
+  const flush = (): Promise<void> => {
+    const flushed = store.flush(() => {});
+    backend.settle(backend.outstanding);
+    return flushed;
+  };
+  for (let i = 0; i < 30; i++) {
+    put(store, `small ${i}`, 'v');
+    put(store, 'large', 'v'.repeat(500_000));
+    await flush();
+  }
+  store.compact(store.revision);
+  put(store, 'large', 'v');
+  await flush();
+  let readBytes = 0;
+  const scan = backend.scan.bind(backend);
+  backend.scan = (table, from, to, visit) =>
+    scan(table, from, to, (key, value) => {
+      readBytes += value.length;
+      return visit(key, value);
+    });
+  store.hashKv(0).step(2000);
+  assert.ok(readBytes > 0 && readBytes < HASHED_AT_ONCE_BYTES, `${readBytes} bytes`);
+});

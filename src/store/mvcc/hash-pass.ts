@@ -46,6 +46,8 @@ export class HashPass {
   /** What the current step may still process. */
   #recordsLeft = 0;
   #bytesLeft = 0;
+  /** The size of the records that were passed over since the scan's last one. */
+  #skippedBytes = 0;
   readonly #crc = new RunningCrc32c();
   /** The work so far, in deletions. */
   work = 0;
@@ -109,7 +111,9 @@ export class HashPass {
       if (this.#isOver) return false;
       this.#seq = seq;
       if (log.main > this.compactRevision) return true;
+      const { kvLength } = log;
       if (this.#state.seqAt(log.id, this.#liveAt) === seq) return log.seek(seq);
+      this.#skippedBytes += kvLength;
     }
     return false;
   }
@@ -127,17 +131,16 @@ export class HashPass {
     const { log, backend } = this.#state;
     const from = new Uint8Array(REVISION_KEY_BYTES);
     putRevisionKey(from, 0, log.main, log.sub, false);
-    let skippedBytes = 0;
     backend.scan('key', from, undefined, (key, value) => {
       const order = mainOfRevisionKey(key) - log.main || subOfRevisionKey(key) - log.sub;
-      if (order < 0) return (skippedBytes += key.length + value.length) < SCAN_SKIPPED_BYTES_MAX;
+      if (order < 0) return (this.#bytesLeft -= key.length + value.length) > 0;
       if (order > 0 || key.length !== REVISION_KEY_BYTES || value.length !== log.kvLength) return false;
-      skippedBytes = 0;
+      this.#skippedBytes = 0;
       this.#crc.add(key);
       this.#crc.add(value);
       this.#advance(value.length);
       while (this.#seekWanted()) {
-        if (this.#isStored()) return true;
+        if (this.#isStored()) return this.#skippedBytes < SCAN_SKIPPED_BYTES_MAX;
         this.#add();
       }
       return false;
