@@ -338,5 +338,10 @@ function isPackage(folder: string): boolean {
 
 if (import.meta.main) {
   await (process.argv.includes('--whole') ? bundlePackage() : bundlePrograms());
-  await writeCodeCaches(root);
+  // A build may have no network, not even loopback, and the programs work without their caches.
+  await writeCodeCaches(root).catch(({ message }: Error) =>
+    console.error(
+      `warning: the programs will start more slowly, because their code cannot be cached: ${message}`,
+    ),
+  );
 }

@@ -16,7 +16,8 @@ const MEMBER_FLAGS = [
   '--memory-limit=512MiB',
 ];
 
-async function runPrograms(home: string, node: string): Promise<void> {
+/** `home` has `bin`, `dist/package` and `node_modules`. `node` is the Node.js that will run them. */
+export async function writeCodeCaches(home: string, node = process.execPath): Promise<void> {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'quoin-build-'));
   const variables = Object.entries(process.env).filter(([name]) => !/^(ETCD|QUOIN|NODE_OPTIONS)/.test(name));
   const options = { cwd: folder.path, env: Object.fromEntries(variables) };
@@ -51,14 +52,4 @@ async function runPrograms(home: string, node: string): Promise<void> {
   }
   for (const command of ['snapshot status', 'snapshot restore --data-dir=restored', 'hashkv'])
     run('quoinutl', ...command.split(' '), 'a.db');
-}
-
-/** `home` has `bin`, `dist/package` and `node_modules`. `node` is the Node.js that will run them. */
-export async function writeCodeCaches(home: string, node = process.execPath): Promise<void> {
-  // A build may have no network, not even loopback, and the programs work without their caches.
-  await runPrograms(home, node).catch((error: Error) =>
-    console.error(
-      `warning: the programs will start more slowly, because their code cannot be cached: ${error.message}`,
-    ),
-  );
 }
