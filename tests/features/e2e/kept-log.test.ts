@@ -9,6 +9,7 @@ import {
   parseMetrics,
   put,
   RawClient,
+  sleep,
 } from '../../support/harness/index.ts';
 
 const VALUE = new Uint8Array(128 * 1024);
@@ -35,6 +36,9 @@ test('a rolling restart needs no snapshot, although 12 MiB are written and the l
     await away.stop();
     await write(first!, 12);
     await cluster.lead(second!);
+    await write(second!, 2);
+    // A member releases entries after a commit of its backend.
+    await sleep(500);
     await away.start();
     await cluster.agree();
     assert.equal(await snapshotsReceivedBy(away), 0);

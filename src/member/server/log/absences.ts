@@ -7,6 +7,8 @@ export interface FollowerPosition {
   readonly id: bigint;
   /** The index up to which it has the log, counting a snapshot in transit. */
   readonly has: number;
+  /** The index that it has acknowledged to this leader. `has` is only a guess for one that has not responded yet. */
+  readonly match: number;
   readonly isReachable: boolean;
 }
 

@@ -61,7 +61,10 @@ function setUp(last: number, logBytes = Number.POSITIVE_INFINITY) {
   const retention = new LogRetention(options, {
     ...{ ...UNUSED, log, wal, clock },
     followers: () =>
-      followers.have === undefined ? others : [{ id: 2n, has: followers.have, isReachable: true }, ...others],
+      [
+        ...(followers.have === undefined ? [] : [{ id: 2n, has: followers.have, isReachable: true }]),
+        ...others,
+      ].map((each) => ({ match: each.has, ...each })),
     announceReplicated: (to, index) => announced.set(to, index),
     stateBytes: () => followers.stateBytes,
     plan: () => ({ logBytes, followerLogBytes: 4 * logBytes }),
@@ -98,6 +101,14 @@ test('a leader keeps an eighth of what every member has, and tells the followers
   Object.assign(away, { has: 20, isReachable: true });
   assert.equal(writeTo(20), 20);
   assert.deepEqual(Object.fromEntries(announced), { 2: 20, 3: 20 });
+});
+
+test('a new leader does not count on a member that has not responded yet', () => {
+  const { away, followers, writeTo, announced } = withAbsent(5000, 100_000);
+  followers.have = 500;
+  Object.assign(away, { has: 8, match: 0 });
+  assert.equal(writeTo(9), 1);
+  assert.equal(announced.get(2n), 0);
 });
 
 test('a follower keeps the usual amount of what some member lacks', () => {

@@ -138,7 +138,7 @@ export class LogRetention {
     // A leader's own disk may be the one that lags.
     const stableIndex = this.#log.lastIndex();
     if (followers.length > 0)
-      this.#replicatedIndex = Math.min(stableIndex, ...followers.map(({ has }) => has));
+      this.#replicatedIndex = Math.min(stableIndex, ...followers.map(({ match }) => match));
     for (const { id } of followers) this.#parts.announceReplicated(id, this.#replicatedIndex);
     this.#cut(Math.min(durableIndex, stableIndex, this.#replicatedIndex, this.#firstCutWithin(bytesMax)));
   }

@@ -78,7 +78,7 @@ export class SnapshotExchange {
       const { id, match, next, state, pendingSnapshot } = progress;
       // Pipelined entries may be lost, so only `match` counts. A probe needs the entry at `next`.
       const has = state === 'snapshot' ? pendingSnapshot : state === 'probe' ? next - 1 : match;
-      return { id, has: Math.max(match, has), isReachable: isWithinReach(network, progress) };
+      return { id, match, has: Math.max(match, has), isReachable: isWithinReach(network, progress) };
     });
   }
 
