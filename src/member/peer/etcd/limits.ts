@@ -60,6 +60,12 @@ export const PROBE_MS = 4000;
 /** How long a commit notification may wait for an append that carries the same index. */
 export const COMMIT_NOTIFICATION_DELAY_MS = 1;
 
+/**
+ * A follower that accepts this many appends between two keepalives, which is 30 writes per second, omits repeated responses.
+ * Below that they cost little, and the messages are those of plain Raft, which the Lab shows.
+ */
+export const BUSY_ACCEPTED_APPENDS = 100;
+
 /** After a follower has forwarded a client request, more are expected for this long. */
 export const ASKING_MS = 1000;
 

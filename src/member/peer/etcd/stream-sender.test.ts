@@ -5,6 +5,7 @@ import type { BytesWriter } from '../../../base/platform/index.ts';
 import type { Message } from '../../../raft/index.ts';
 import { PeerCounterTable } from '../peer-counters.ts';
 import type { EtcdPeerEnvironment } from './environment.ts';
+import { BUSY_ACCEPTED_APPENDS, KEEPALIVE_INTERVAL_MS } from './limits.ts';
 import { StreamSender } from './stream-sender.ts';
 
 const ENDS = { from: 2n, to: 1n };
@@ -26,8 +27,11 @@ function senderTo(writer: Pick<BytesWriter, 'bufferedBytes' | 'writeAll'>) {
 }
 
 /** Returns the positions of the messages that were not written. */
-function omitted(...messages: Message[]): number[] {
-  const { counters, sender } = senderTo({ bufferedBytes: 0, writeAll: () => true });
+function omittedAfter(appends: number, messages: Message[]): number[] {
+  const { clock, counters, sender } = senderTo({ bufferedBytes: 0, writeAll: () => true });
+  for (let i = 0; i < appends; i++) sender.send(response(1));
+  sender.flush();
+  clock.advance(KEEPALIVE_INTERVAL_MS + 1);
   return messages.flatMap((message, i) => {
     const before = counters.of(1n).sentBytes;
     assert.equal(sender.send(message), true);
@@ -36,7 +40,10 @@ function omitted(...messages: Message[]): number[] {
   });
 }
 
-test('a follower leaves out the response to a commit notification', () => {
+const omitted = (...messages: Message[]): number[] => omittedAfter(BUSY_ACCEPTED_APPENDS, messages);
+
+test('a busy follower leaves out the response to a commit notification', () => {
+  assert.deepEqual(omittedAfter(10, [response(5), response(5)]), []);
   assert.deepEqual(omitted(response(5), response(5), response(6), response(6)), [1, 3]);
 });
 

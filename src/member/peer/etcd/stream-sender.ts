@@ -7,7 +7,7 @@ import type { PeerNotice } from '../../server/index.ts';
 import { APPEND_SIGN_OF_LIFE, AppendStreamWriter } from './append-stream.ts';
 import { CommitNotifier } from './commit-notifier.ts';
 import type { EtcdPeerEnvironment } from './environment.ts';
-import { KEEPALIVE_INTERVAL_MS, STALL_MS, STREAM_QUEUE_BYTES_MAX } from './limits.ts';
+import { BUSY_ACCEPTED_APPENDS, KEEPALIVE_INTERVAL_MS, STALL_MS, STREAM_QUEUE_BYTES_MAX } from './limits.ts';
 import { MESSAGE_KEEPALIVE } from './message-stream.ts';
 import { writeMessage, writeNotice } from './write-message.ts';
 
@@ -33,6 +33,8 @@ export class StreamSender implements Flushable {
   #isOver = false;
   /** The last message, if it accepted an append. */
   #accepted: AppendResponseMessage | undefined;
+  #acceptedCount = 0;
+  #isBusy = false;
 
   /** `onStalled` is called when the reader has stopped consuming data. */
   constructor(
@@ -76,13 +78,14 @@ export class StreamSender implements Flushable {
 
   /**
    * Raft answers a commit notification by repeating its last response, which would wake the leader for nothing. A leader that
-   * needs the response again asks for it after a heartbeat, so only the first, direct repetition is left out.
+   * needs the response again asks for it after a heartbeat, so only the first, direct repetition is left out, and only under load.
    */
   #isRepetition(message: Message): boolean {
     const last = this.#accepted;
     this.#accepted = undefined;
     if (message.kind !== 'append-response' || message.reject) return false;
-    if (last?.index === message.index && last.term === message.term) return true;
+    this.#acceptedCount++;
+    if (this.#isBusy && last?.index === message.index && last.term === message.term) return true;
     this.#accepted = message;
     return false;
   }
@@ -155,6 +158,8 @@ export class StreamSender implements Flushable {
   }
 
   #look(): void {
+    this.#isBusy = this.#acceptedCount >= BUSY_ACCEPTED_APPENDS;
+    this.#acceptedCount = 0;
     const now = this.#env.clock.now();
     const { bufferedBytes } = this.#writer;
     const leftBytes = this.#writtenBytes - bufferedBytes;
