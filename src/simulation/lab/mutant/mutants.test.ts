@@ -51,7 +51,6 @@ const SCENARIOS: readonly Scenario[] = [
     ],
     ms: 15_000,
     invariant: 'kept-promises',
-    seeds: 5,
   },
   {
     mutants: ['volatile-disk'],

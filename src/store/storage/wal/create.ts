@@ -9,7 +9,7 @@ import { syncAncestors } from '../ancestors.ts';
 import { publishFile } from '../publish.ts';
 import { writeAll } from '../write-all.ts';
 import { FIRST_FRAME_TAG, FRAME_HEADER_BYTES, sealFrame } from './frame.ts';
-import { PREPARE_SLICE_BYTES_MIN, SEGMENT_BYTES_FIRST } from './limits.ts';
+import { PREPARE_SLICE_BYTES, PREPARE_SLICE_BYTES_MIN, SEGMENT_BYTES_FIRST } from './limits.ts';
 import type { WalOptions } from './options.ts';
 import { encodeHeader, encodeRecords, type SnapshotMarker, type WalMetadata } from './record.ts';
 import { EMPTY_MARKER } from './replay.ts';
@@ -38,7 +38,9 @@ export async function createFirstSegment(
   await removePreparing(disk, dir);
   const segmentBytes = options.segmentBytesFirst ?? SEGMENT_BYTES_FIRST;
   const salt = options.salt ?? randomSalt(options.random);
-  const filler = new UnwrittenPattern(salt, 1).slice(Math.min(segmentBytes, PREPARE_SLICE_BYTES_MIN));
+  // Nothing is known of the frames yet, so the slices are small unless one write fills the segment.
+  const sliceBytes = segmentBytes > PREPARE_SLICE_BYTES ? PREPARE_SLICE_BYTES_MIN : segmentBytes;
+  const filler = new UnwrittenPattern(salt, 1).slice(sliceBytes);
   const writer = new ByteWriter();
   writer.len = FRAME_HEADER_BYTES;
   encodeHeader(writer, {
