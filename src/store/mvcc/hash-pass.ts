@@ -126,7 +126,7 @@ export class HashPass {
     this.work += 1 / HASHED_PER_DELETE + bytes / HASHED_BYTES_PER_DELETE;
   }
 
-  /** Adds records from the log's current entry on by a scan, which costs half as much as looking each one up. */
+  /** Adds records from the log's current entry on by a scan, which costs less than looking each one up. */
   #addByScan(): void {
     const { log, backend } = this.#state;
     const from = new Uint8Array(REVISION_KEY_BYTES);

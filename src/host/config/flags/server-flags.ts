@@ -16,7 +16,7 @@ const ROWS: readonly Row[] = [
     'uint',
     '5000',
     'works',
-    'Number of log entries kept after a snapshot, so that slow followers can catch up. They are limited to 16 MiB, except while a follower still needs them.',
+    'Number of log entries kept after a snapshot, so that slow followers can catch up. They are limited to 2 MiB, except while a follower still needs them.',
   ],
   ['max-snapshots', 'uint', '5', 'accepted', 'Quoin writes no snapshot files.'],
   ['max-wals', 'uint', '5', 'accepted', 'Quoin keeps the log files that followers may need.'],
